@@ -28,6 +28,7 @@ import { noiseFloors } from "./metrics/noise.ts";
 import { referenceOf } from "./metrics/own.ts";
 import { imagesDuring, podChanges, unwantedRestarts } from "./metrics/pod-changes.ts";
 import { nodesOf, replicationOf, replicationSummary } from "./metrics/replication.ts";
+import { dueFrom } from "./metrics/rows.ts";
 import { boundedMetrics, type Metrics, metricsOf } from "./metrics/run-metrics.ts";
 import { failingOperations, failingResults } from "./metrics/success.ts";
 import { writesOf } from "./metrics/writes.ts";
@@ -106,7 +107,7 @@ function wholeRun(data: RunData): WholeRun | null {
   return { ...whole, ...boundedMetrics(metricsOf(whole)), noise: noiseFloors(whole) };
 }
 
-/** All that is told from writes one by one. They take much memory, and are gone afterwards. */
+/** All that is told from writes in the order of their time. */
 function disturbances(
   run: Pick<WholeRun, "spec" | "conductor" | "workers" | "replication" | "measureFromMs">,
   writes: readonly string[],
@@ -118,7 +119,7 @@ function disturbances(
   return {
     failovers: found,
     effects: faultEffects(faults, judged, workers, found, replication),
-    halt: longestHalt(judged.filter(({ intendedMs }) => intendedMs >= measureFromMs)),
+    halt: longestHalt(dueFrom(judged, measureFromMs)),
   };
 }
 

@@ -5,14 +5,18 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { WorkerResult } from "../schema/results.ts";
 import { startAtMs } from "../test/support/operation-results.ts";
+import { uniformRandom } from "../test/support/random.ts";
 import { makeRunFolder } from "../test/support/results.ts";
 import { EventLog } from "../workloads/core/events.ts";
 import { Recorder } from "../workloads/core/recorder.ts";
 
-/** One hour at 5,000/s from four workers, with a fault: 18 million operations, half of them writes. */
+/** One hour at 5,000/s from four workers: 18 million operations, half of them writes. The leader is killed every minute. */
 const run = "20260115-120000";
 const [workers, ratePerSecond, keys] = [4, 5_000, 1_000];
 const [warmupMs, measureMs] = [5_000, 3_600_000];
+const kills = Array.from({ length: measureMs / 60_000 }, (_, minute) => minute * 60_000 + 30_000);
+/** Nothing is answered for so long after a kill; after the last, for long enough to be a halt. */
+const outageMs = (killAtMs: number): number => (killAtMs === kills.at(-1) ? 6_000 : 1_000);
 const query = "SELECT operation, count(*), quantile_cont(latency_us, 0.99) FROM events GROUP BY 1";
 
 /** Judges and queries the hour by the commands that users give; returns a table. */
@@ -24,7 +28,7 @@ export async function judgeLongRun(): Promise<string> {
     const recorded: WorkerResult["operations"][] = [];
     for (let worker = 0; worker < workers; worker += 1) recorded.push(await recordWorker(worker, events(worker)));
     await makeRunFolder(folder, {
-      ...{ run, workers, warmupMs, measureMs, killAtMs: measureMs / 2, ratePerSecond: 1 },
+      ...{ run, workers, warmupMs, measureMs, killAtMs: kills, ratePerSecond: 1 },
       editSpec: (spec) => ({ ...spec, arrival: { ...spec.arrival, ratePerSecond } }),
       editExperiment: ({ workload, ...others }) => {
         return { ...others, workload: { ...workload, arrival: { rate: `${ratePerSecond}/s` } } };
@@ -51,13 +55,15 @@ async function recordWorker(worker: number, file: string): Promise<WorkerResult[
   const log = new EventLog(worker, run);
   const recorder = new Recorder(["put", "get"], startUs, startUs + warmupMs * 1_000, log);
   const gapUs = (1e6 * workers) / ratePerSecond;
+  const random = uniformRandom(worker + 1);
   const values = new Map<string, string>();
   for (let index = 0; index * gapUs < (warmupMs + measureMs) * 1_000; index += 1) {
     const operation = index % 2 === 0 ? "put" : "get";
     const intendedUs = Math.round(startUs + index * gapUs);
     const sentUs = intendedUs + (index % 7) * 10;
-    const completedUs = sentUs + 1_500 + (index % 11) * 50;
-    const key = `w${worker}-${(index * 7_919) % keys}`; // a prime, so that reads and writes meet at every key
+    const completedUs = Math.max(sentUs, servedFromUs(sentUs)) + 1_500 + (index % 11) * 50;
+    const isSampled = index % 2_000 === 0; // to a key of its own, as the driver does to find lost writes
+    const key = `w${worker}-${isSampled ? `own-${index}` : Math.floor(random() * keys)}`;
     if (operation === "put") values.set(key, `${run}/${worker}/${index}`);
     const value = values.get(key) ?? null;
     recorder.offered(operation, intendedUs);
@@ -70,6 +76,13 @@ async function recordWorker(worker: number, file: string): Promise<WorkerResult[
   return recorder.finish(startUs + (warmupMs + measureMs) * 1_000);
 }
 
+/** The end of the outage that began last before an instant. */
+function servedFromUs(atUs: number): number {
+  const measureFromMs = startAtMs + warmupMs;
+  const killAtMs = kills[Math.floor((atUs / 1_000 - measureFromMs - 30_000) / 60_000)];
+  return killAtMs === undefined ? 0 : (measureFromMs + killAtMs + outageMs(killAtMs)) * 1_000;
+}
+
 /** Runs a command, and has it tell what it took. */
 function measured(name: string, args: readonly string[]): string {
   const tell = "process.on('exit', () => console.error('took', JSON.stringify(process.resourceUsage())))";
@@ -79,7 +92,10 @@ function measured(name: string, args: readonly string[]): string {
   const { status, stdout, stderr } = spawnSync(process.execPath, [cli, ...args], { env, encoding: "utf8" });
   const seconds = (performance.now() - began) / 1_000;
   const took = /^took (.*)$/m.exec(stderr)?.[1];
-  if (status !== 0 || took === undefined) throw new Error(`orrery ${name} ended with ${status}\n${stdout}${stderr}`);
+  const isJudged = name !== "report" || stdout.startsWith("PASS"); // an invalid run may be judged sooner
+  if (status !== 0 || took === undefined || !isJudged) {
+    throw new Error(`orrery ${name} ended with ${status}\n${stdout}${stderr}`);
+  }
   const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(took) as NodeJS.ResourceUsage;
   const cells = [`orrery ${name}`, seconds, (userCPUTime + systemCPUTime) / 1e6, maxRSS / 1_024];
   return `| ${cells.map((cell) => (typeof cell === "number" ? cell.toFixed(0) : cell)).join(" | ")} |`;

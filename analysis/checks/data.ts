@@ -16,7 +16,7 @@ import { failedOf } from "../metrics/merge.ts";
 import { Numbers, nearestRank } from "../metrics/numbers.ts";
 import { faultName, formatCount, formatMs, plural } from "../report/format.ts";
 import { membersText, shownLossText } from "../report/lost-writes.ts";
-import { eachOperation } from "../results/events.ts";
+import { eachOperation, type LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
 import type { Check, Findings } from "./check.ts";
 import { reasons } from "./reasons.ts";
@@ -25,13 +25,14 @@ import { thresholds } from "./thresholds.ts";
 /** Three records of the same operations, made apart: counters, histograms and the event log. */
 export const agreementCheck: Check<WholeRun> = ({ workers }, found) => {
   for (const worker of workers) {
-    for (const [name, events] of measuredEvents(worker)) compareRecords(worker, name, events, found);
+    const names = new Set([...Object.keys(worker.result.operations), ...worker.events.operations]);
+    for (const name of names) compareRecords(worker, name, found);
   }
   const rows = workers.reduce((sum, worker) => sum + worker.events.rows, 0);
   return `${formatCount(rows)} events agree with the counters and the histograms.`;
 };
 
-function compareRecords(worker: WorkerData, name: string, events: MeasuredEvents, found: Findings): void {
+function compareRecords(worker: WorkerData, name: string, found: Findings): void {
   const counted = worker.result.operations[name];
   const { report } = reasons["events-disagree"];
   const differ = (text: string): void => found.failure(`worker ${worker.index}, ${name}: ${text}.`, report);
@@ -39,8 +40,7 @@ function compareRecords(worker: WorkerData, name: string, events: MeasuredEvents
     differ("there are events but no counters");
     return;
   }
-  const { outcomes } = events;
-  const latenciesUs = events.latenciesUs.all;
+  const { outcomes, latenciesUs } = measuredEvents(worker, name);
   const compare = (what: string, counter: number, other: number, record = "events"): boolean => {
     if (counter !== other) {
       differ(`${formatCount(counter)} ${what} by the counters, ${formatCount(other)} by the ${record}`);
@@ -70,25 +70,19 @@ function compareRecords(worker: WorkerData, name: string, events: MeasuredEvents
   }
 }
 
-interface MeasuredEvents {
-  readonly outcomes: Map<string, number>;
-  readonly latenciesUs: Numbers;
-}
-
-/** Operations of the measure phase by name: how often each outcome came, and their latencies. */
-function measuredEvents(worker: WorkerData): Map<string, MeasuredEvents> {
-  const events = new Map(
-    [...Object.keys(worker.result.operations), ...worker.events.operations].map((name) => [
-      name,
-      { outcomes: new Map(), latenciesUs: new Numbers() },
-    ]),
-  );
-  eachOperation([worker], ({ measured, name, outcome, completedUs, intendedUs }) => {
-    const own = measured ? events.get(name) : undefined;
-    own?.outcomes.set(outcome, (own.outcomes.get(outcome) ?? 0) + 1);
-    own?.latenciesUs.push(completedUs - intendedUs);
-  });
-  return events;
+/** The events of an operation in the measure phase: how often each outcome came, and their latencies. */
+function measuredEvents(worker: WorkerData, name: string) {
+  const outcomes = new Map<string, number>();
+  const latenciesUs = new Numbers();
+  let succeeded = 0;
+  const count = (one: LoggedOperation): void => {
+    if (!one.measured) return;
+    latenciesUs.push(one.completedUs - one.intendedUs);
+    if (one.ok) succeeded += 1;
+    else outcomes.set(one.outcome, (outcomes.get(one.outcome) ?? 0) + 1);
+  };
+  eachOperation([worker], count, [name]);
+  return { outcomes: new Map([["ok", succeeded], ...outcomes]), latenciesUs: latenciesUs.all };
 }
 
 /** Enough operations lie beyond every percentile an objective judges. */

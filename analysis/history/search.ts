@@ -18,17 +18,24 @@ export interface Budget {
 
 /** The value a key had before its first access: one that was read before any write of it began, else none. */
 export function initialValue(accesses: readonly Access[]): number | null {
+  // Most reads find the write before them in the list; only values of the others are looked for among all writes.
   const writtenUs = new Map<number | null, number>();
-  for (const { kind, value, startUs } of accesses) {
-    if (kind === "write") {
-      writtenUs.set(value, Math.min(startUs, writtenUs.get(value) ?? Number.POSITIVE_INFINITY));
+  const reads: Access[] = [];
+  let last: Access | undefined;
+  for (const access of accesses) {
+    if (access.kind === "write") last = access;
+    else if (access.value !== null && !(last?.value === access.value && last.startUs <= access.endUs)) {
+      reads.push(access);
+      writtenUs.set(access.value, Number.POSITIVE_INFINITY);
     }
   }
+  for (const { kind, value, startUs } of reads.length === 0 ? [] : accesses) {
+    if (kind === "write" && startUs < (writtenUs.get(value) ?? startUs)) writtenUs.set(value, startUs);
+  }
   let first: Access | undefined;
-  for (const access of accesses) {
-    const { kind, value, endUs } = access;
-    const isOlder = kind === "read" && value !== null && endUs < (writtenUs.get(value) ?? Number.POSITIVE_INFINITY);
-    if (isOlder && endUs < (first?.endUs ?? Number.POSITIVE_INFINITY)) first = access;
+  for (const read of reads) {
+    const isOlder = read.endUs < (writtenUs.get(read.value) ?? 0);
+    if (isOlder && read.endUs < (first?.endUs ?? Number.POSITIVE_INFINITY)) first = read;
   }
   return first?.value ?? null;
 }

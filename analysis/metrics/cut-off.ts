@@ -1,5 +1,7 @@
 import type { FaultEvidence, RunSpec } from "../../schema/run.ts";
 import { linkKey } from "./links.ts";
+import { Numbers } from "./numbers.ts";
+import { picked, type Rows } from "./rows.ts";
 
 /** A write with the members that it was sent to. */
 export interface SentWrite {
@@ -58,21 +60,30 @@ const mostUsualGaps = 10;
  *
  * @param writes Every write of the run, ordered by intended time.
  */
-export function writesOfMajority(writes: readonly SentWrite[], cuts: readonly Cut[], thresholdMs: number): SentWrite[] {
+export function writesOfMajority(writes: Rows<SentWrite>, cuts: readonly Cut[], thresholdMs: number): Rows<SentWrite> {
   const firstCutMs = Math.min(...cuts.map(({ fromMs }) => fromMs));
-  const before = writes.filter(({ completedMs }) => completedMs < firstCutMs);
-  const usualGapMs = ((before.at(-1)?.intendedMs ?? 0) - (before[0]?.intendedMs ?? 0)) / Math.max(1, before.length);
-  const soonMs = Math.max(thresholdMs, mostUsualGaps * usualGapMs);
+  const soonMs = Math.max(thresholdMs, mostUsualGaps * usualGapMs(writes, firstCutMs));
+  const kept = new Numbers();
   let nextMs = Number.POSITIVE_INFINITY;
-  const kept = writes.toReversed().filter(({ intendedMs, completedMs, endpoint, attempts, ok }) => {
-    const during = cuts.filter(({ fromMs, toMs }) => completedMs > fromMs && intendedMs < toMs);
-    const isClear = attempts === 1 && !during.some(({ members }) => members.has(endpoint));
-    if (during.length === 0 || isClear) {
-      nextMs = intendedMs;
-      return true;
-    }
+  for (let place = writes.length - 1; place >= 0; place -= 1) {
+    const { intendedMs, completedMs, endpoint, attempts, ok } = writes.at(place) as SentWrite;
+    const isUnclear = cuts.some(
+      ({ fromMs, toMs, members }) =>
+        completedMs > fromMs && intendedMs < toMs && (attempts !== 1 || members.has(endpoint)),
+    );
     const isDisturbed = !ok || completedMs - intendedMs > thresholdMs;
-    return isDisturbed && nextMs - intendedMs > soonMs;
-  });
-  return kept.reverse();
+    if (!isUnclear) nextMs = intendedMs;
+    if (!isUnclear || (isDisturbed && nextMs - intendedMs > soonMs)) kept.push(place);
+  }
+  return picked(writes, kept.all.reverse());
+}
+
+/** The mean distance of the writes that were answered before an instant. */
+function usualGapMs(writes: Iterable<SentWrite>, beforeMs: number): number {
+  const due = new Numbers();
+  for (const { intendedMs, completedMs } of writes) {
+    if (intendedMs >= beforeMs) break;
+    if (completedMs < beforeMs) due.push(intendedMs);
+  }
+  return ((due.all.at(-1) ?? 0) - (due.all[0] ?? 0)) / Math.max(1, due.all.length);
 }

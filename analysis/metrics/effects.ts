@@ -1,10 +1,12 @@
 import { endOfFault, type FaultEvidence } from "../../schema/run.ts";
+import type { Stretch } from "../../schema/schedule.ts";
 import type { Summary } from "../../schema/summary.ts";
 import { eachOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import { type Failover, failoverOf, unknownFailover, type Write } from "./failover.ts";
+import { type Failover, failoverOf, openAt, unknownFailover, type Write } from "./failover.ts";
 import { joined, longestGap, Numbers } from "./numbers.ts";
 import { type Replication, spreadToAll } from "./replication.ts";
+import type { Rows } from "./rows.ts";
 
 /** The network while a fault lasted, and after its end. */
 export type FaultEffect = NonNullable<Summary["faults"][number]["meanwhile"]>;
@@ -16,79 +18,89 @@ export type FaultEffect = NonNullable<Summary["faults"][number]["meanwhile"]>;
  */
 export function faultEffects(
   faults: readonly FaultEvidence[],
-  writes: readonly Write[],
+  writes: Rows<Write>,
   workers: readonly WorkerData[],
   failovers: readonly Failover[],
   replication: Replication | null,
 ): (FaultEffect | null)[] {
   const acts = faults.flatMap(({ actedAtMs }) => actedAtMs ?? []).sort((a, b) => a - b);
-  const all = faults.map((fault) => {
-    const endMs = endOfFault(fault);
-    return fault.actedAtMs === null || endMs === null ? null : new Meanwhile(fault.actedAtMs, endMs);
+  const spans = faults.map((fault) => {
+    const toMs = endOfFault(fault);
+    return fault.actedAtMs === null || toMs === null ? null : { fromMs: fault.actedAtMs, toMs };
   });
-  countMeanwhile(
-    workers,
-    all.filter((one) => one !== null),
-  );
-  return all.map((one, position) => {
-    if (one === null) return null;
-    const { fromMs, toMs, due, failed } = one;
+  const known = spans.filter((span) => span !== null);
+  if (known.length === 0) return spans.map(() => null);
+  const periods = periodsOf(workers, known);
+  const open = openAt(writes);
+  return spans.map((span, position) => {
+    if (span === null) return null;
+    const { fromMs, toMs } = span;
     const thresholdMs = failovers[position]?.thresholdMs ?? null;
     const nextMs = acts.find((atMs) => atMs > toMs) ?? Number.POSITIVE_INFINITY;
     const isWatched = thresholdMs !== null && (writes.at(-1)?.intendedMs ?? 0) > toMs;
     const replicated = replication?.writes.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
-    const recovery = isWatched ? failoverOf(writes, toMs, nextMs, thresholdMs) : unknownFailover;
+    const recovery = isWatched ? failoverOf(open(toMs), toMs, nextMs, thresholdMs) : unknownFailover;
     return {
-      ...{ lasted_ms: toMs - fromMs, operations: due, failed, gap_ms: one.gapMs() },
+      lasted_ms: toMs - fromMs,
+      ...meanwhile(periods, span),
       ...(replicated && { replication_ms: { ...spreadToAll(replicated).percentiles } }),
       recovery: { state: recovery.state, ms: recovery.failoverMs },
     };
   });
 }
 
-/** Operations while a fault lasted. */
-class Meanwhile {
-  readonly fromMs: number;
-  readonly toMs: number;
-  /** Times of successes: the last before the fault, those while it lasted, and the first after it. */
-  #before = Number.NEGATIVE_INFINITY;
-  readonly #answered = new Numbers();
-  #after = Number.POSITIVE_INFINITY;
-  due = 0;
-  failed = 0;
-
-  constructor(fromMs: number, toMs: number) {
-    [this.fromMs, this.toMs] = [fromMs, toMs];
-  }
-
-  dueAt(atMs: number, ok: boolean): void {
-    if (atMs < this.fromMs || atMs >= this.toMs) return;
-    this.due += 1;
-    if (!ok) this.failed += 1;
-  }
-
-  answeredAt(atMs: number): void {
-    if (atMs < this.fromMs) this.#before = Math.max(this.#before, atMs);
-    else if (atMs >= this.toMs) this.#after = Math.min(this.#after, atMs);
-    else this.#answered.push(atMs);
-  }
-
-  /** The longest time without a success that the fault had a part in. */
-  gapMs(): number {
-    const ends = [this.#before, this.#after].filter(Number.isFinite);
-    return longestGap(joined([this.#answered.all, new Float64Array(ends)]));
-  }
+/** Operations from one beginning or end of a fault to the next. */
+interface Period extends Stretch {
+  due: number;
+  failed: number;
+  /** Times of the first and the last success, and of all where a fault lasts. */
+  firstMs: number;
+  lastMs: number;
+  readonly answered: Numbers | undefined;
 }
 
-function countMeanwhile(workers: readonly WorkerData[], faults: readonly Meanwhile[]): void {
-  if (faults.length === 0) return;
-  let lastMs = Number.NEGATIVE_INFINITY;
-  eachOperation(workers, ({ intendedMs, completedMs, ok }) => {
-    lastMs = Math.max(lastMs, completedMs);
-    for (const fault of faults) {
-      fault.dueAt(intendedMs, ok);
-      if (ok) fault.answeredAt(completedMs);
-    }
+/** Operations while a fault lasted, and the longest time without a success that the fault had a part in. */
+function meanwhile(periods: readonly Period[], { fromMs, toMs }: Stretch) {
+  const during = periods.filter((period) => period.fromMs >= fromMs && period.toMs <= toMs);
+  const before = Math.max(...periods.filter((period) => period.toMs <= fromMs).map(({ lastMs }) => lastMs));
+  const after = Math.min(...periods.filter((period) => period.fromMs >= toMs).map(({ firstMs }) => firstMs));
+  const ends = new Float64Array([before, after].filter(Number.isFinite));
+  return {
+    operations: during.reduce((sum, { due }) => sum + due, 0),
+    failed: during.reduce((sum, { failed }) => sum + failed, 0),
+    gap_ms: longestGap(joined([ends, ...during.flatMap(({ answered }) => answered?.all ?? [])])),
+  };
+}
+
+/** Counts all operations in one pass, however many faults there are. */
+function periodsOf(workers: readonly WorkerData[], faults: readonly Stretch[]): Period[] {
+  const never = Number.POSITIVE_INFINITY;
+  const bounds = [...new Set(faults.flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].sort((a, b) => a - b);
+  const periods = [-never, ...bounds].map((fromMs, place): Period => {
+    const isFaulty = faults.some((fault) => fault.fromMs <= fromMs && fromMs < fault.toMs);
+    const answered = isFaulty ? new Numbers() : undefined;
+    return { fromMs, toMs: bounds[place] ?? never, due: 0, failed: 0, firstMs: never, lastMs: -never, answered };
   });
-  for (const fault of faults) fault.answeredAt(lastMs); // where nothing succeeded any more, the gap lasts until the last was given up
+  let place = 0; // logs are nearly in order of time, so the period is this one or near it
+  const periodAt = (atMs: number): Period => {
+    while (place < bounds.length && atMs >= (bounds[place] ?? never)) place += 1;
+    while (place > 0 && atMs < (bounds[place - 1] ?? -never)) place -= 1;
+    return periods[place] as Period;
+  };
+  const answeredAt = (atMs: number): void => {
+    const period = periodAt(atMs);
+    if (atMs < period.firstMs) period.firstMs = atMs;
+    if (atMs > period.lastMs) period.lastMs = atMs;
+    period.answered?.push(atMs);
+  };
+  let endMs = -never;
+  eachOperation(workers, ({ intendedMs, completedMs, ok }) => {
+    const period = periodAt(intendedMs);
+    period.due += 1;
+    if (ok) answeredAt(completedMs);
+    else period.failed += 1;
+    if (completedMs > endMs) endMs = completedMs;
+  });
+  answeredAt(endMs); // where nothing succeeded any more, the gap lasts until the last was given up
+  return periods;
 }

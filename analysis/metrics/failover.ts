@@ -1,9 +1,10 @@
 import { failoverNeeds } from "../../schema/judged-operations.ts";
 import type { FaultEvidence } from "../../schema/run.ts";
-import { eachOperation } from "../results/events.ts";
+import { LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
 import { type Cut, type SentWrite, writesOfMajority } from "./cut-off.ts";
 import { Numbers, nearestRank } from "./numbers.ts";
+import { dueFrom, type Rows, rowsOf, sortedBy } from "./rows.ts";
 
 /**
  * Failover, from the client's side: how long after a fault acted until writes were served as before.
@@ -70,21 +71,19 @@ interface Stretch {
 /**
  * Failover of one fault.
  *
- * @param writes Every write of the run, ordered by intended time.
+ * @param writes Ordered by intended time; those that were answered before the act may be left out.
  * @param actedAtMs When the fault acted.
  * @param nextActMs When the next fault acted; infinity when there is none. What sets in after it is not this fault's.
  * @param thresholdMs Latency above which a write counts as disturbed.
  */
 export function failoverOf(
-  writes: readonly Write[],
+  writes: Iterable<Write>,
   actedAtMs: number,
   nextActMs: number,
   thresholdMs: number,
 ): Failover {
   const setInByMs = Math.min(actedAtMs + failoverNeeds.onsetMs, nextActMs);
-  const own = stretchesOf(writes, actedAtMs, thresholdMs).filter(
-    (stretch) => (stretch.writes[0]?.intendedMs ?? 0) < setInByMs,
-  );
+  const own = stretchesOf(writes, actedAtMs, setInByMs, thresholdMs);
   const outages = own.filter(({ writes, wholeAtMs }) => !Number.isFinite(wholeAtMs) || writes.some(({ ok }) => !ok));
   const [longest] = (outages.length > 0 ? outages : own).sort((a, b) => lengthOf(b) - lengthOf(a));
   if (longest === undefined) {
@@ -104,18 +103,21 @@ function lengthOf(stretch: Stretch): number {
   return stretch.wholeAtMs - (stretch.writes[0]?.intendedMs ?? 0);
 }
 
-/** Stretches of the writes that were answered after an instant. */
-function stretchesOf(writes: readonly Write[], afterMs: number, thresholdMs: number): Stretch[] {
+/** Stretches of the writes that were answered after an instant, as far as they set in by another. */
+function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number, thresholdMs: number): Stretch[] {
   const stretches: Stretch[] = [];
   let current: Write[] = [];
   let wholeAtMs = Number.POSITIVE_INFINITY;
   for (const write of writes) {
     if (write.completedMs <= afterMs) continue;
     const last = current.at(-1);
+    const isOver =
+      last !== undefined && Number.isFinite(wholeAtMs) && write.intendedMs - last.intendedMs > failoverRules.quietMs;
+    if (write.intendedMs >= setInByMs && (last === undefined || (isOver && write.intendedMs >= wholeAtMs))) break;
     const disturbed = !write.ok || write.completedMs - write.intendedMs > thresholdMs;
     if (disturbed) {
-      const quiet = last !== undefined && write.intendedMs - last.intendedMs > failoverRules.quietMs;
-      if (quiet && Number.isFinite(wholeAtMs)) {
+      if (isOver) {
+        if (write.intendedMs >= setInByMs) break;
         stretches.push({ writes: current, wholeAtMs });
         current = [];
       }
@@ -128,15 +130,23 @@ function stretchesOf(writes: readonly Write[], afterMs: number, thresholdMs: num
   return current.length === 0 ? stretches : [...stretches, { writes: current, wholeAtMs }];
 }
 
+/** Makes a function that leaves out writes which were answered long before an instant: a fault needs no pass over all. */
+export function openAt(writes: Rows<Write>): (atMs: number) => Rows<Write> {
+  let longestMs = 0;
+  for (const { intendedMs, completedMs } of writes) longestMs = Math.max(longestMs, completedMs - intendedMs);
+  return (atMs) => dueFrom(writes, atMs - longestMs - 1);
+}
+
 /**
  * Latency above which a write counts as disturbed, from the acknowledged writes between two instants; undefined when
  * they are too few.
  */
-export function disturbanceThreshold(writes: readonly Write[], fromMs: number, toMs: number): number | undefined {
+export function disturbanceThreshold(writes: Rows<Write>, fromMs: number, toMs: number): number | undefined {
   const usual = new Numbers();
   let slowest = 0;
-  for (const { ok, intendedMs, completedMs } of writes) {
-    if (!ok || intendedMs < fromMs || completedMs > toMs) continue;
+  for (const { ok, intendedMs, completedMs } of dueFrom(writes, fromMs)) {
+    if (intendedMs > toMs) break;
+    if (!ok || completedMs > toMs) continue;
     usual.push(completedMs - intendedMs);
     slowest = Math.max(slowest, completedMs - intendedMs);
   }
@@ -147,10 +157,20 @@ export function disturbanceThreshold(writes: readonly Write[], fromMs: number, t
 }
 
 /** Every operation with one of these names, over workers and phases, in order of intended time. */
-export function collectWrites(workers: readonly WorkerData[], operations: readonly string[]): SentWrite[] {
-  const writes: SentWrite[] = [];
-  eachOperation(workers, (write) => writes.push(write.copy()), operations);
-  return writes.sort((a, b) => a.intendedMs - b.intendedMs);
+export function collectWrites(workers: readonly WorkerData[], operations: readonly string[]): Rows<SentWrite> {
+  const logs = workers.map(({ events }) => events);
+  const found = new Numbers(); // row and log in one number
+  for (const [log, { rows, operation, operations: names }] of logs.entries()) {
+    const isWanted = names.map((name) => operations.includes(name));
+    for (let row = 0; row < rows; row += 1) if (isWanted[operation[row] ?? -1]) found.push(row * logs.length + log);
+  }
+  const { all } = found;
+  const writes = rowsOf(all.length, (place) => {
+    const row = Math.floor((all[place] ?? 0) / logs.length);
+    const events = logs[(all[place] ?? 0) - row * logs.length];
+    return events && new LoggedOperation(events, row);
+  });
+  return sortedBy(writes, ({ intendedMs }) => intendedMs);
 }
 
 /**
@@ -162,7 +182,7 @@ export function collectWrites(workers: readonly WorkerData[], operations: readon
  * @param cuts Times in which members were cut off: it is told from what the majority served then.
  */
 export function failovers(
-  writes: readonly SentWrite[],
+  writes: Rows<SentWrite>,
   faults: readonly FaultEvidence[],
   measureFromMs: number,
   cuts: readonly Cut[],
@@ -176,11 +196,12 @@ export function failovers(
     disturbanceThreshold(writes, (measureFromMs + firstAct) / 2, firstAct) ??
     disturbanceThreshold(writes, Number.NEGATIVE_INFINITY, firstAct);
   if (thresholdMs === undefined) return faults.map(() => unknownFailover);
-  const served = cuts.length === 0 ? writes : writesOfMajority(writes, cuts, thresholdMs);
+  const all = openAt(writes);
+  const served = cuts.length === 0 ? undefined : openAt(writesOfMajority(writes, cuts, thresholdMs));
   return faults.map(({ actedAtMs }) => {
     if (actedAtMs === null) return unknownFailover;
     const next = acts.find((act) => act > actedAtMs) ?? Number.POSITIVE_INFINITY;
-    const clients = failoverOf(writes, actedAtMs, next, thresholdMs);
-    return served === writes ? clients : { ...failoverOf(served, actedAtMs, next, thresholdMs), clients };
+    const clients = failoverOf(all(actedAtMs), actedAtMs, next, thresholdMs);
+    return served === undefined ? clients : { ...failoverOf(served(actedAtMs), actedAtMs, next, thresholdMs), clients };
   });
 }

@@ -1,5 +1,6 @@
 import type { Write } from "./failover.ts";
 import { longestGap, Numbers, nearestRank } from "./numbers.ts";
+import { type Rows, sortedBy } from "./rows.ts";
 
 /** A stretch in which no write got through though some were due; ms, `fromMs` on the clock of the writes. */
 export interface Halt {
@@ -25,11 +26,11 @@ const haltRules = {
  * @param writes ordered by intended time
  * @returns undefined when there was none
  */
-export function longestHalt(writes: readonly Write[]): Halt | undefined {
+export function longestHalt(writes: Rows<Write>): Halt | undefined {
   if (!hasPause(writes)) return undefined;
-  const latestFirst = [...writes].sort((a, b) => b.completedMs - a.completedMs);
+  const latestFirst = sortedBy(writes, ({ completedMs }) => -completedMs);
   const waits: Halt[] = [];
-  let endMs = latestFirst[0]?.completedMs ?? 0;
+  let endMs = latestFirst.at(0)?.completedMs ?? 0;
   let dueMs = Number.POSITIVE_INFINITY;
   const wait = (fromMs: number): void => {
     if (endMs - fromMs >= haltRules.batchMs) waits.push({ fromMs, forMs: endMs - fromMs });
@@ -53,13 +54,17 @@ export function longestHalt(writes: readonly Write[]): Halt | undefined {
     : undefined;
 }
 
-/** Tells whether there is a time long enough for a halt in which no write was acknowledged. */
-function hasPause(writes: readonly Write[]): boolean {
+/** False where writes were acknowledged too often for a halt. Acknowledgements of one batch count as one. */
+function hasPause(writes: Rows<Write>): boolean {
   const times = new Numbers();
-  let lastMs = writes[0]?.intendedMs ?? 0;
+  let lastMs = writes.at(0)?.intendedMs ?? 0;
+  let batchMs = lastMs;
   times.push(lastMs);
   for (const { ok, completedMs } of writes) {
-    if (ok) times.push(completedMs);
+    if (ok && Math.abs(completedMs - batchMs) >= haltRules.batchMs) {
+      batchMs = completedMs;
+      times.push(completedMs);
+    }
     lastMs = Math.max(lastMs, completedMs);
   }
   times.push(lastMs);
@@ -67,7 +72,7 @@ function hasPause(writes: readonly Write[]): boolean {
 }
 
 /** The usual wait of writes outside the longest one; 0 where most are answered one by one. */
-function usualMs(writes: readonly Write[], waits: readonly Halt[], longest: Halt): number {
+function usualMs(writes: Rows<Write>, waits: readonly Halt[], longest: Halt): number {
   let next = 0;
   const waited = new Numbers();
   for (const { intendedMs, completedMs } of writes) {

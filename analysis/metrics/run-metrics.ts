@@ -1,7 +1,7 @@
 import { logMetric } from "../../schema/log-lines.ts";
 import { linearizableShare, whyUnchecked } from "../history/words.ts";
 import type { MeasuredRun, WholeRun } from "../measured-run.ts";
-import { eachOperation } from "../results/events.ts";
+import { eachOperation, type LoggedOperation } from "../results/events.ts";
 import { durabilityOf } from "./durability.ts";
 import { expressionMetrics } from "./expressions.ts";
 import { percentilesMs } from "./histogram.ts";
@@ -103,15 +103,14 @@ export function metricsOf(run: MeasuredRun): Metrics {
   const { spec, totals, measureFromMs: fromMs } = run;
   const metrics: Record<string, number> = {};
   const toMs = fromMs + spec.phases.measureMs;
-  const answeredWell = new Map<string, number>(); // in the measure phase, whenever they were due
-  eachOperation(run.workers, ({ name, ok, completedMs }) => {
-    const isIn = completedMs >= fromMs && completedMs < toMs;
-    if (ok && isIn) answeredWell.set(name, (answeredWell.get(name) ?? 0) + 1);
-  });
   const all = { offered: 0, succeeded: 0, achieved: 0 };
   for (const [name, operation] of totals) {
     const { offered, succeeded } = operation;
-    const achieved = answeredWell.get(name) ?? 0;
+    let achieved = 0; // in the measure phase, whenever they were due
+    const count = ({ ok, completedMs }: LoggedOperation): void => {
+      if (ok && completedMs >= fromMs && completedMs < toMs) achieved += 1;
+    };
+    eachOperation(run.workers, count, [name]);
     all.offered += offered;
     all.succeeded += succeeded;
     all.achieved += achieved;

@@ -2,10 +2,10 @@ import { quantiles } from "../../schema/judged-operations.ts";
 import type { PercentileName } from "../../schema/metrics.ts";
 import type { Endpoint, RunSpec } from "../../schema/run.ts";
 import type { Summary } from "../../schema/summary.ts";
-import { eachOperation, type LoggedOperation } from "../results/events.ts";
+import { eachOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
 import { byPercentile } from "./histogram.ts";
-import { nearestRank } from "./numbers.ts";
+import { joined, Numbers, nearestRank } from "./numbers.ts";
 
 type Percentiles = Record<PercentileName, number>;
 
@@ -30,12 +30,6 @@ export interface Writes extends WriteFigures {
   readonly balance: number | null;
 }
 
-/** One answered write that was due or answered in the measure phase. */
-interface Write extends Pick<LoggedOperation, "endpoint" | "ok" | "measured" | "latencyMs"> {
-  /** It was answered well in the measure phase. */
-  readonly served: boolean;
-}
-
 /**
  * Writes over all workers and by the member that answered last; null where the load has none.
  *
@@ -52,48 +46,58 @@ export function writesOf(
   if (writing.length === 0) {
     return null;
   }
-  const writes: Write[] = [];
-  const collect = ({ measured, endpoint, ok, latencyMs, completedMs }: LoggedOperation): void => {
-    const afterMs = completedMs - fromMs;
-    const served = ok && afterMs >= 0 && afterMs < spec.phases.measureMs;
-    if (measured || served) writes.push({ endpoint, ok, measured, latencyMs, served });
-  };
-  eachOperation(workers, collect, writing);
+  const byMember = new Map<number, Answered>();
+  eachOperation(
+    workers,
+    ({ measured, endpoint, ok, latencyMs, completedMs }) => {
+      const own = byMember.get(endpoint) ?? { good: new Numbers(), bad: new Numbers(), served: 0 };
+      byMember.set(endpoint, own);
+      if (measured) (ok ? own.good : own.bad).push(latencyMs);
+      if (ok && completedMs >= fromMs && completedMs - fromMs < spec.phases.measureMs) own.served += 1;
+    },
+    writing,
+  );
   const seconds = spec.phases.measureMs / 1000;
   const members = spec.endpoints.map((endpoint) => ({
     endpoint,
-    ...figuresOf(
-      writes.filter((write) => write.endpoint === endpoint.ordinal),
-      seconds,
-    ),
+    ...figuresOf([byMember.get(endpoint.ordinal) ?? []].flat(), seconds),
   }));
   const rates = members.map(({ answers }) => answers.rate);
   const most = Math.max(...rates);
-  return { ...figuresOf(writes, seconds), members, balance: most === 0 ? null : Math.min(...rates) / most };
+  const balance = most === 0 ? null : Math.min(...rates) / most;
+  return { ...figuresOf([...byMember.values()], seconds), members, balance };
 }
 
-function figuresOf(writes: readonly Write[], seconds: number): WriteFigures {
-  const due = writes.filter(({ measured }) => measured);
-  const count = due.length;
-  const failed = due.filter(({ ok }) => !ok).length;
+/** The writes that one member answered. */
+interface Answered {
+  /** Latencies of those that were due in the measure phase. */
+  readonly good: Numbers;
+  readonly bad: Numbers;
+  /** Answered well in the measure phase, whenever they were due. */
+  served: number;
+}
+
+function figuresOf(members: readonly Answered[], seconds: number): WriteFigures {
+  const good = members.map((member) => member.good.all);
+  const bad = joined(members.map((member) => member.bad.all));
+  const all = joined([...good, bad]);
+  const [count, failed] = [all.length, bad.length];
   return {
     count,
     failed,
     answers: {
       count,
-      rate: writes.filter(({ served }) => served).length / seconds,
+      rate: members.reduce((sum, { served }) => sum + served, 0) / seconds,
       success_ratio: count === 0 ? null : (count - failed) / count,
-      latency_ms: percentilesOf(due.map(({ latencyMs }) => latencyMs)),
+      latency_ms: percentilesOf(all),
     },
-    latencyMs: percentilesOf(due.map(({ ok, latencyMs }) => (ok ? latencyMs : Number.POSITIVE_INFINITY))),
+    latencyMs: percentilesOf(joined([...good, bad.fill(Number.POSITIVE_INFINITY)])),
   };
 }
 
 /** Percentiles by nearest rank; null of nothing. */
-function percentilesOf(values: readonly number[]): Percentiles | null {
-  const all = new Float64Array(values);
-  return values.length === 0 ? null : byPercentile((name) => nearestRank(all, quantiles[name]) ?? Number.NaN);
-}
+const percentilesOf = (values: Float64Array): Percentiles | null =>
+  values.length === 0 ? null : byPercentile((name) => nearestRank(values, quantiles[name]) ?? Number.NaN);
 
 /** Metrics of writes: `writes.*` of the network, `writes.<ordinal>.*` of each member; infinite as in {@link WriteFigures}. */
 export function writeMetrics(found: Writes | null): Record<string, number> {

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { type FileMetaData, parquetMetadataAsync, parquetRead } from "hyparquet";
+import { parquetMetadata } from "hyparquet";
+import { readColumn } from "./pages.ts";
 
 /** A column of a parquet file as its contract has it. */
 interface Column {
@@ -33,14 +34,11 @@ export async function readTable<const Of extends Column>(
   worker: number,
   added: readonly Of["name"][] = [],
 ): Promise<Table<Of>> {
-  const bytes = await readFile(file);
-  const buffer = {
-    byteLength: bytes.length,
-    slice: (from: number, to?: number) => new Uint8Array(bytes.subarray(from, to)).buffer,
-  };
-  const metadata = await parquetMetadataAsync(buffer);
+  const { buffer, byteOffset, length } = await readFile(file);
+  const bytes = length === buffer.byteLength ? buffer : buffer.slice(byteOffset, byteOffset + length);
+  const metadata = parquetMetadata(bytes);
   const rows = Number(metadata.num_rows);
-  if (rows > buffer.byteLength) throw new Error(`it promises ${rows} rows in ${buffer.byteLength} bytes`); // before there is memory for them
+  if (rows > length) throw new Error(`it promises ${rows} rows in ${length} bytes`); // before there is memory for them
   const present = all.filter((column) => {
     const found = metadata.schema.find(({ name }) => name === column.name);
     if (found === undefined && added.includes(column.name)) return false;
@@ -54,7 +52,7 @@ export async function readTable<const Of extends Column>(
   const texts: Record<string, readonly string[]> = {};
   for (const { name, type, nullable } of present) {
     const values = type === "INT64" ? new Float64Array(rows) : new Int32Array(rows);
-    const column = await readColumn({ file: buffer, metadata, columns: [name] }, values);
+    const column = readColumn(bytes, metadata, name, values);
     const { filled, firstNull } = column;
     if (filled !== rows) throw new Error(`column ${name} holds ${filled} values, the file promises ${rows} rows`);
     if (firstNull !== undefined && !nullable) throw new Error(`row ${firstNull} has no ${name}`);
@@ -64,63 +62,6 @@ export async function readTable<const Of extends Column>(
   const stranger = data.worker?.find((value) => value !== worker);
   if (stranger !== undefined) throw new Error(`it holds rows of worker ${stranger}`);
   return { rows, data, texts } as unknown as Table<Of>;
-}
-
-/** Reads a column into `values`, one group of rows after the other: hyparquet keeps all that it reads at a time. */
-async function readColumn(
-  options: Pick<Parameters<typeof parquetRead>[0], "file" | "columns"> & { readonly metadata: FileMetaData },
-  values: Float64Array | Int32Array,
-) {
-  const places = new Map<string, number>();
-  const missing = values instanceof Float64Array ? Number.NaN : -1;
-  let filled = 0;
-  let firstNull: number | undefined;
-  let rowEnd = 0;
-  for (const group of options.metadata.row_groups) {
-    const rowStart = rowEnd;
-    rowEnd += Number(group.num_rows);
-    await parquetRead({
-      ...options,
-      rowStart,
-      rowEnd,
-      // Of texts that a file has once and refers to, only the one is decoded.
-      parsers: {
-        stringFromBytes: (bytes) => {
-          const text = decoder.decode(bytes);
-          const place = places.get(text) ?? places.size;
-          places.set(text, place);
-          return place;
-        },
-      },
-      onChunk: ({ columnData, rowStart: first }) => {
-        filled += columnData.length;
-        if (columnData instanceof BigInt64Array) {
-          copyNumbers(columnData, values, first);
-          return;
-        }
-        for (let index = 0; index < columnData.length; index += 1) {
-          const value = columnData[index];
-          if (typeof value === "number") {
-            values[first + index] = value;
-          } else if (value == null) {
-            firstNull ??= first + index;
-            values[first + index] = missing;
-          } else values[first + index] = Number(value);
-        }
-      },
-    });
-  }
-  return { filled, firstNull, texts: [...places.keys()] };
-}
-
-const decoder = new TextDecoder();
-
-/** The same as `Number` of each, in a tenth of the time. */
-function copyNumbers(from: BigInt64Array, to: Float64Array | Int32Array, first: number): void {
-  const halves = new Int32Array(from.buffer, from.byteOffset, 2 * from.length);
-  for (let index = 0; index < from.length; index += 1) {
-    to[first + index] = (halves[2 * index + 1] ?? 0) * 2 ** 32 + ((halves[2 * index] ?? 0) >>> 0);
-  }
 }
 
 function narrowed(values: Int32Array): Integers {

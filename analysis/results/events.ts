@@ -16,6 +16,8 @@ export interface EventTable {
   /** Index into `outcomes`. */
   readonly outcome: Integers;
   readonly outcomes: readonly string[];
+  /** Index of "ok" in `outcomes`. */
+  readonly ok: number;
   readonly attempts: Integers;
   /** Reads and writes of keys; null in older results. */
   readonly accesses: AccessColumns | null;
@@ -52,18 +54,21 @@ export async function readEvents(file: string, worker: number): Promise<EventTab
     throw new Error(`there is no phase "${unknownPhase}" for events`);
   }
   const measure = texts.phase.indexOf("measure");
+  const measured = new Int8Array(rows);
+  for (let row = 0; row < rows; row += 1) measured[row] = data.phase[row] === measure ? 1 : 0;
   const { key, value, effect } = data;
   return {
     rows,
     operation: data.operation,
     operations: texts.operation,
-    measured: new Int8Array(data.phase.map((code) => (code === measure ? 1 : 0))),
+    measured,
     endpoint: data.endpoint,
     intendedUs: data.intended_us,
     sentUs: data.sent_us,
     completedUs: data.completed_us,
     outcome: data.outcome,
     outcomes: texts.outcome,
+    ok: texts.outcome.indexOf("ok"),
     attempts: data.attempts,
     accesses: "key" in data ? { key, keys: texts.key, value, effect, effects: texts.effect } : null,
   };
@@ -77,11 +82,6 @@ export class LoggedOperation {
   constructor(events: EventTable, row = 0) {
     this.#events = events;
     this.#row = row;
-  }
-
-  /** The same operation, to be kept: it takes less memory than its fields. */
-  copy(): LoggedOperation {
-    return new LoggedOperation(this.#events, this.#row);
   }
 
   /** Becomes the operation of another row. */
@@ -133,7 +133,7 @@ export class LoggedOperation {
 
   /** Answered well. */
   get ok(): boolean {
-    return this.outcome === "ok";
+    return this.#events.outcome[this.#row] === this.#events.ok;
   }
 
   get attempts(): number {
@@ -144,7 +144,7 @@ export class LoggedOperation {
 /**
  * Tells of every operation of these workers, in the order of their logs.
  *
- * @param take Gets one that is the next afterwards; keep a copy.
+ * @param take Gets the same object each time, moved to the next row.
  * @param names Of the operations that are wanted; all by default.
  */
 export function eachOperation(

@@ -11,7 +11,7 @@ export function conductorOf(settings: Settings, spec: RunSpec): ConductorResult 
   const endMs = measureAtMs + settings.measureMs + settings.cooldownMs;
   const times = { startAtMs, measureAtMs, endMs };
   const faults = [
-    ...(settings.killAtMs === null ? [] : [killEvidence(settings, settings.killAtMs)]),
+    ...[settings.killAtMs ?? []].flat().map((atMs, index) => killEvidence(settings, atMs, index)),
     ...linkFaultEvidence(spec, times),
   ];
   return {
@@ -39,7 +39,10 @@ function podsOf(spec: RunSpec, faults: readonly FaultEvidence[]): PodRecord[] {
     return podRecord(pod, { uid, goneAtMs });
   });
   const others = killed.map(({ pod, replacementUid, goneAtMs, readyAtMs }) =>
-    podRecord(pod, { uid: replacementUid ?? "", seenAtMs: (goneAtMs ?? 0) + 500, readyAtMs }),
+    podRecord(pod, {
+      ...{ uid: replacementUid ?? "", seenAtMs: (goneAtMs ?? 0) + 500, readyAtMs },
+      goneAtMs: killed.find(({ uid }) => uid === replacementUid)?.goneAtMs ?? null,
+    }),
   );
   return [...first, ...others];
 }
@@ -51,12 +54,12 @@ export const podRecord = (pod: string, changes: Partial<PodRecord> = {}): PodRec
   ...changes,
 });
 
-function killEvidence(settings: Settings, killAtMs: number): FaultEvidence {
+function killEvidence(settings: Settings, killAtMs: number, index: number): FaultEvidence {
   const plannedAtMs = startAtMs + settings.warmupMs + killAtMs;
   const actedAtMs = plannedAtMs + 2;
   const leaderAfterAtMs = actedAtMs + (settings.outage?.forMs ?? 700);
   return {
-    index: 0,
+    index,
     kind: "kill",
     target: { role: "leader", count: 1 },
     plannedAtMs,
@@ -67,9 +70,9 @@ function killEvidence(settings: Settings, killAtMs: number): FaultEvidence {
         pod: "kv-0",
         ordinal: 0,
         role: "leader",
-        uid: "5e0c8a3e-0001",
+        uid: `5e0c8a3e-000${index + 1}`,
         goneAtMs: actedAtMs + 60,
-        replacementUid: "5e0c8a3e-0002",
+        replacementUid: `5e0c8a3e-000${index + 2}`,
         readyAtMs: actedAtMs + 3_200,
       },
     ],

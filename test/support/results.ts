@@ -19,7 +19,7 @@ export interface RunOptions extends LoadOptions {
   readonly experiment?: string;
   readonly cooldownMs?: number;
   /** When the leader was killed, after the start of the measure phase; null for a run without faults. */
-  readonly killAtMs?: number | null;
+  readonly killAtMs?: number | readonly number[] | null;
   readonly objectives?: readonly Readonly<Record<string, string | number>>[];
   /** Spread of acknowledged writes; without it replication is not observed. */
   readonly replication?: SimulatedReplication;
@@ -103,7 +103,8 @@ export async function editJson(
 
 function specOf(settings: Settings): RunSpec {
   const endpoints = endpointsOf(settings.members);
-  const { links, killAtMs, replication } = settings;
+  const { links, replication } = settings;
+  const kills = [settings.killAtMs ?? []].flat();
   return {
     schema: runSpecVersion,
     run: settings.run,
@@ -119,10 +120,8 @@ function specOf(settings: Settings): RunSpec {
     endpoints,
     pods: { namespace: "kv-local", selector: { "app.kubernetes.io/name": "kv" } },
     faults: [
-      ...(killAtMs === null
-        ? []
-        : [{ index: 0, kind: "kill" as const, atMs: killAtMs, target: { role: "leader", count: 1 } }]),
-      ...(links === undefined ? [] : planLinkFaults(links, killAtMs === null ? 0 : 1)),
+      ...kills.map((atMs, index) => ({ index, kind: "kill" as const, atMs, target: { role: "leader", count: 1 } })),
+      ...(links === undefined ? [] : planLinkFaults(links, kills.length)),
     ],
     ...(links && planLinkAgents(links, endpoints)),
     ...(replication && { replication: { deadlineMs: replication.deadlineMs } }),
@@ -155,7 +154,7 @@ function experimentOf(settings: Settings) {
       timeout: `${settings.timeoutMs}ms`,
     },
     faults: [
-      ...(killAtMs === null ? [] : [{ at: `${killAtMs}ms`, kind: "kill", target: { role: "leader" } }]),
+      ...[killAtMs ?? []].flat().map((atMs) => ({ at: `${atMs}ms`, kind: "kill", target: { role: "leader" } })),
       ...(links?.faults ?? []),
     ],
     objectives: settings.objectives,

@@ -36,6 +36,17 @@ describe("what a fault did", () => {
     expect(summary.metrics.gap).toBeCloseTo(longest, 0);
   });
 
+  test("is the same beside other faults, whether they overlap or not", async () => {
+    const outage = { fromMs: 3_100, forMs: 1_000, manner: "refused" } as const;
+    const killAtMs = [1_000, 3_000, 3_500, 6_700];
+    const { summary } = await analysed({ outage, killAtMs });
+    for (const [position, atMs] of killAtMs.entries()) {
+      const { operations, failed, gap_ms } = await effectOf({ outage, killAtMs: atMs });
+      expect(summary.faults[position]?.meanwhile).toMatchObject({ operations, failed, gap_ms });
+    }
+    expect(new Set(summary.faults.map(({ meanwhile }) => meanwhile?.failed)).size).toBe(3);
+  });
+
   test("after its end: the time until writes are served again counts from there", async () => {
     const { recovery } = await effectOf({ ...cut, outage: { fromMs: 3_100, forMs: 4_900, manner: "refused" } });
     expect(recovery.state).toBe("recovered");

@@ -5,6 +5,7 @@ import {
   type Failover,
   failoverOf,
   failovers,
+  openAt,
   type Write,
 } from "../../../analysis/metrics/failover.ts";
 import { failoverNeeds, servedOperations } from "../../../schema/judged-operations.ts";
@@ -118,6 +119,15 @@ describe("failover of one fault", () => {
       state: "not-recovered",
       failoverMs: null,
     });
+  });
+
+  test("counts a write that was due long before the act and hung, and reads no further than it has to", () => {
+    const hung = (write: Write): Write => (write.intendedMs === 1_000 ? { ...write, completedMs: 8_500 } : write);
+    const writes = [...openAt(steady(20, 60_000, hung))(8_000)];
+    const unread = writes.values();
+    expect(failoverOf(unread, 8_000, none, 100)).toMatchObject({ state: "recovered", delayed: 1 });
+    expect(writes[0]?.intendedMs).toBe(500);
+    expect(unread.next().value?.intendedMs).toBe(8_000 + failoverNeeds.onsetMs + 20);
   });
 
   test("leaves to the next fault what sets in after it", () => {

@@ -1,5 +1,6 @@
 import { cp, mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { DuckDBInstance } from "@duckdb/node-api";
 import { describe, expect, test } from "vitest";
 import { readRun } from "../../../analysis/results/read.ts";
 import { InputError } from "../../../schema/errors.ts";
@@ -163,4 +164,15 @@ test("a run whose experiment would be refused by now can still be read", async (
   const { damage, experiment } = await readRun(folder);
   expect(damage).toEqual([]);
   expect(experiment?.faults).toHaveLength(2);
+});
+
+test("an event log that another program wrote anew is read as the same operations", async () => {
+  const { summary } = await analysed({}, async (folder) => {
+    const file = join(folder, "workers/0/events.parquet");
+    const database = await (await DuckDBInstance.create()).connect();
+    await database.run(`COPY (FROM '${file}') TO '${file}.new' (FORMAT parquet, PARQUET_VERSION v1)`);
+    database.closeSync();
+    await cp(`${file}.new`, file);
+  });
+  expect(summary).toEqual((await analysed()).summary);
 });

@@ -1,0 +1,98 @@
+import type { ColumnMetaData, DecodedArray, FileMetaData, PageHeader } from "hyparquet";
+import { parquetHeader, readPage } from "hyparquet/src/column.js";
+import { DEFAULT_PARSERS } from "hyparquet/src/convert.js";
+import { decompressPage, readDataPage, readDataPageV2 } from "hyparquet/src/datapage.js";
+import { getSchemaPath } from "hyparquet/src/schema.js";
+
+type Decoder = Parameters<typeof readDataPageV2>[2];
+
+/**
+ * Reads a column of a parquet file into `values`; texts become their places in a list. hyparquet decodes the pages. Its
+ * `parquetRead` would also put them together as nested lists, which takes twice the time.
+ */
+export function readColumn(file: ArrayBuffer, metadata: FileMetaData, name: string, values: Float64Array | Int32Array) {
+  const places = new Map<string, number>();
+  const missing = values instanceof Float64Array ? Number.NaN : -1;
+  const schemaPath = getSchemaPath(metadata.schema, [name]);
+  const { element } = schemaPath[1] as Decoder["schemaPath"][number];
+  let filled = 0;
+  let firstNull: number | undefined;
+  for (const { columns } of metadata.row_groups) {
+    const chunk = columns.find(({ meta_data }) => meta_data?.path_in_schema[0] === name)?.meta_data;
+    if (chunk === undefined) continue;
+    const decoder = { ...chunk, pathInSchema: [name], element, schemaPath, parsers: DEFAULT_PARSERS };
+    for (const { numbers, indices, present } of pagesOf(file, chunk, decoder, places)) {
+      const count = present?.length ?? (indices ?? numbers).length;
+      for (let row = 0, next = 0; row < count; row += 1) {
+        const isNull = present !== undefined && present[row] === 0;
+        const value = isNull ? missing : numbers[indices === undefined ? next : (indices[next] as number)];
+        if (value === undefined) throw new Error(`row ${filled + row} of column ${name} refers to no value`);
+        values[filled + row] = value;
+        if (isNull) firstNull ??= filled + row;
+        else next += 1;
+      }
+      filled += count;
+    }
+  }
+  return { filled, firstNull, texts: [...places.keys()] };
+}
+
+interface Page {
+  /** The values that are not null, or the dictionary that `indices` refer to. */
+  readonly numbers: Float64Array;
+  readonly indices: DecodedArray | undefined;
+  /** 0 for each row that is null; undefined where none can be. */
+  readonly present: readonly number[] | undefined;
+}
+
+function* pagesOf(
+  file: ArrayBuffer,
+  chunk: ColumnMetaData,
+  decoder: Decoder,
+  places: Map<string, number>,
+): Generator<Page> {
+  const first = Number(chunk.dictionary_page_offset || chunk.data_page_offset);
+  const reader = { view: new DataView(file, first, Number(chunk.total_compressed_size)), offset: 0 };
+  let dictionary: Float64Array = new Float64Array();
+  while (reader.offset < reader.view.byteLength - 1) {
+    const header = parquetHeader(reader);
+    if (header.type === "DICTIONARY_PAGE") {
+      dictionary = numbersOf(readPage(reader, header, decoder, undefined, undefined, 0).data ?? [], places);
+      continue;
+    }
+    const bytes = new Uint8Array(file, first + reader.offset, header.compressed_page_size);
+    reader.offset += bytes.length;
+    const { dataPage, definitionLevels } = decoded(bytes, header, decoder);
+    const present = definitionLevels?.length === 0 ? undefined : definitionLevels;
+    yield (header.data_page_header ?? header.data_page_header_v2)?.encoding.endsWith("_DICTIONARY")
+      ? { numbers: dictionary, indices: dataPage, present }
+      : { numbers: numbersOf(dataPage, places), indices: undefined, present };
+  }
+}
+
+function decoded(bytes: Uint8Array, header: PageHeader, decoder: Decoder) {
+  if (header.data_page_header === undefined) return readDataPageV2(bytes, header, decoder);
+  const page = decompressPage(bytes, header.uncompressed_page_size, decoder.codec, undefined);
+  return readDataPage(page, header.data_page_header, decoder);
+}
+
+const textDecoder = new TextDecoder();
+
+/** Whole numbers as they are, and texts as their places, to which new ones are added. */
+function numbersOf(data: DecodedArray, places: Map<string, number>): Float64Array {
+  if (data instanceof Int32Array) return new Float64Array(data);
+  const numbers = new Float64Array(data.length);
+  if (data instanceof BigInt64Array) {
+    const halves = new Int32Array(data.buffer, data.byteOffset, 2 * data.length); // `Number` takes ten times as long
+    for (let index = 0; index < data.length; index += 1) {
+      numbers[index] = (halves[2 * index + 1] ?? 0) * 2 ** 32 + ((halves[2 * index] ?? 0) >>> 0);
+    }
+    return numbers;
+  }
+  for (let index = 0; index < data.length; index += 1) {
+    const text = textDecoder.decode(data[index] as Uint8Array);
+    numbers[index] = places.get(text) ?? places.size;
+    places.set(text, numbers[index] ?? 0);
+  }
+  return numbers;
+}
