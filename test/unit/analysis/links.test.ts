@@ -138,6 +138,18 @@ describe("a member that is killed while its links are delayed", () => {
     expect(judgedAfter(-1_000, plain).join()).toMatch(/failure: .*kv-1 had a delay of .* off the 60 ms asked for/);
   });
 
+  test("is believed when it was replaced twice before: the first replacement was gone by then", () => {
+    const replaced = (uid: string, replacementUid: string, atMs: number) =>
+      ({
+        ...{ ...kill, actedAtMs: atMs },
+        members: [{ pod: "kv-1", uid, goneAtMs: atMs, replacementUid, readyAtMs: atMs + 500 }],
+      }) as unknown as FaultEvidence;
+    const first = replaced("first", "second", during.fromAtMs - 4_000);
+    const last = replaced("second", during.pods?.["kv-1"] ?? "", during.fromAtMs - 2_000);
+    expect(found({ ...run, conductor: { ...run.conductor, faults: [fault, first, last] } })).toEqual([]);
+    expect(found({ ...run, conductor: { ...run.conductor, faults: [fault, first] } })).toHaveLength(1);
+  });
+
   test("is not believed when the replacement served without the delay for a while, or to the end", () => {
     const finding = (time: string) =>
       `failure: fault 1 (delay): the pod that took the place of kv-1 served for ${time} without it.`;
