@@ -1,37 +1,43 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { writtenFault } from "../../analysis/break/schedule.ts";
+import { median } from "../../analysis/metrics/numbers.ts";
 import { enterCommand, findInit, pathOf } from "../../local/cluster/init.ts";
 import { leftoversOf } from "../../local/cluster/leftovers.ts";
 import { clusterPaths } from "../../local/cluster/paths.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { allows, faultChoices } from "../../schema/study/fault-choices.ts";
 import { type Summary, summarySchema } from "../../schema/summary.ts";
+import { systemOf } from "../../schema/systems/index.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { execute, orrery } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { expectPass } from "../support/verdict.ts";
 
-/** Two networks under load for half an hour, with every fault that they can take, leave the machine as it was. */
+/** Two networks under load for half an hour, with every fault that they can take, take no more at the end than at first, and leave the machine as it was. */
 const minutes = Number(process.env.LONG_MINUTES ?? 30);
 const betweenFaultsMs = 20_000;
 const hourMs = 3_600_000;
 
 describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () => {
   let folder: string;
+  let hasFailed = false;
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-long-"));
   });
   afterAll(async () => {
-    if (folder !== undefined) await rm(folder, { recursive: true, force: true });
+    if (folder !== undefined && !hasFailed) await rm(folder, { recursive: true, force: true });
   });
 
   /** An example with one fault after the other, until the time is over. */
   async function written(example: string, settings: Readonly<Record<string, string>>): Promise<string> {
     const common = { actions: "[]", observe: "{}", objectives: "[]", ...settings };
     const { experiment } = await loadExperiment(example, { ...common, faults: "[]" });
-    const kinds = [...Map.groupBy(faultChoices(experiment), ({ fault }) => fault.kind).values()];
+    const power = systemOf(experiment.network).faults.includes("power") ? faultChoices(experiment, ["power"]) : [];
+    const kinds = [...Map.groupBy([...faultChoices(experiment), ...power], ({ fault }) => fault.kind).values()];
     const faults: object[] = [];
     for (let turn = 0; (turn + 2) * betweenFaultsMs < minutes * 60_000; turn += 1) {
       const choices = kinds[turn % kinds.length] ?? [];
@@ -59,7 +65,11 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
     return summarySchema.parse(JSON.parse(stdout));
   }
 
-  test("leave nothing behind", { timeout: 2 * hourMs }, async () => {
+  test("leave nothing behind", { timeout: 2 * hourMs }, async ({ onTestFailed }) => {
+    onTestFailed(() => {
+      hasFailed = true;
+      console.log(`experiments and results are kept in ${folder}`);
+    });
     const objectives = "[{metric: lost_writes, max: 0}]";
     const files = [
       await written("examples/kv.yaml", {
@@ -73,27 +83,60 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
     const short = ["--set", "workload.phases.measure=2s", "--set", "faults=[]"];
     for (const file of files) await run(file, ...short); // images and caches that stay
     const before = await footprint();
-    const summaries = await Promise.all(files.map((file) => run(file)));
+    const runs = Promise.all(files.map((file) => run(file)));
+    const [summaries, samples] = await Promise.all([runs, sampleUntil(runs)]);
     const after = await footprint();
-    console.table({ before, after });
-    for (const { experiment, faults, verdict, durability, reasons } of summaries) {
+    const startMs = Math.max(...summaries.map(({ started }) => Date.parse(started ?? "")));
+    const early = usualBetween(samples, startMs, 0.1, 0.3);
+    const late = usualBetween(samples, startMs, 0.75, 0.95);
+    console.table({ before, early, late, after });
+    for (const { experiment, faults, verdict, reasons } of summaries) {
       const acted = faults.filter(({ applied }) => applied).length;
       console.log(
         `${experiment}: ${verdict}, ${acted} of ${faults.length} faults acted`,
         reasons.map(({ text }) => text),
       );
-      expect(acted).toBeGreaterThan(0.9 * faults.length);
-      expect(durability?.lost ?? 0).toBe(0);
     }
-    expect(after.made).toEqual(before.made);
-    expect(after.memoryMiB).toBeLessThan(1.5 * before.memoryMiB);
-    expect(after.descriptors).toBeLessThan(1.2 * before.descriptors);
-    expect(after.diskMiB).toBeLessThan(before.diskMiB + 500);
+    for (const summary of summaries) expectPass(summary);
+    expect(summaries[0]?.durability).toMatchObject({ lost: 0, missing: 0 });
+    expectNoGrowth(before, after, 1);
+    expectNoGrowth(early, late, 1.1);
   });
 });
 
-/** The part of the machine that the cluster takes, while nothing is deployed in it. */
-async function footprint() {
+type Footprint = Readonly<Record<string, number>>;
+
+/** @param factor By which the number of processes, namespaces, rules and the like may differ */
+function expectNoGrowth(first: Footprint, last: Footprint, factor: number): void {
+  const factors: Footprint = { memoryMiB: 1.5, descriptors: 1.2 };
+  for (const [name, value] of Object.entries(last)) {
+    const most = name === "diskMiB" ? (first[name] ?? 0) + 500 : (first[name] ?? 0) * (factors[name] ?? factor);
+    expect(value, name).toBeLessThanOrEqual(most);
+  }
+}
+
+/** Footprints by their time, until something has ended. */
+async function sampleUntil(end: Promise<unknown>): Promise<Map<number, Footprint>> {
+  const samples = new Map<number, Footprint>();
+  const ended = Promise.allSettled([end]).then(() => true);
+  while (!(await Promise.race([ended, delay(1.3 * betweenFaultsMs, false)])))
+    samples.set(Date.now(), await footprint());
+  return samples;
+}
+
+/** The median of each figure between two shares of the load's time: some samples fall into a fault. */
+function usualBetween(samples: ReadonlyMap<number, Footprint>, startMs: number, from: number, to: number): Footprint {
+  const shareOf = (atMs: number): number => (atMs - startMs) / (minutes * 60_000);
+  const within = [...samples].flatMap(([atMs, sample]) =>
+    shareOf(atMs) >= from && shareOf(atMs) < to ? [sample] : [],
+  );
+  expect(within).not.toEqual([]);
+  const names = new Set(within.flatMap((sample) => Object.keys(sample)));
+  return Object.fromEntries([...names].map((name) => [name, median(within.map((sample) => sample[name] ?? 0))]));
+}
+
+/** The part of the machine that the cluster takes, with its pods. */
+async function footprint(): Promise<Footprint> {
   const home = new OrreryHome({ root: cluster.home() });
   const paths = clusterPaths(home);
   const found = await leftoversOf(paths);
@@ -111,7 +154,9 @@ async function footprint() {
     [...Map.groupBy(found, ({ kind }) => kind)].map(([kind, all]) => [kind, all.length] as const),
   );
   return {
-    made: { ...made, rules: rules.stdout.split("\n").filter((line) => line.startsWith("-A")).length },
+    ...made,
+    mounts: (await readFile(`/proc/${init.pid}/mountinfo`, "utf8")).trim().split("\n").length,
+    rules: rules.stdout.split("\n").filter((line) => line.startsWith("-A")).length,
     memoryMiB: Math.round(sum(memory)),
     descriptors: sum(descriptors),
     diskMiB: Number.parseInt((await execute("du", ["-sm", paths.folder])).stdout, 10),
