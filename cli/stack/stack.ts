@@ -15,16 +15,13 @@ import { type PulumiSettings, runPulumi } from "./pulumi-command.ts";
 import { explain, failureText } from "./pulumi-errors.ts";
 import { resourceTracker } from "./resource-tracker.ts";
 import { configureStack, requireOwnStackFile, type StackConfig, storedSettings } from "./stack-file.ts";
+import { type Holder, holdersNamedIn, lockHolders, requireStale } from "./stack-locks.ts";
 import {
-  type Holder,
-  holdersNamedIn,
   isEmptyState,
   leavingObjects,
-  lockHolders,
   namespaceIn,
   outputsIn,
   recoverState,
-  runningHolders,
   withFieldManagers,
 } from "./stack-recovery.ts";
 
@@ -326,19 +323,9 @@ export class ExperimentStack {
     }
   }
 
-  /**
-   * Removes the lock of a command that is gone.
-   *
-   * @throws RunFailure when a command that is still running, or one on another machine, holds the stack
-   */
+  /** Removes the lock of a command that is gone. */
   async #unlock(holders: readonly Holder[]): Promise<void> {
-    const running = runningHolders(holders);
-    if (running.length > 0) {
-      throw new RunFailure(
-        `The stack ${this.name} is being worked on by ${running.join(" and ")}. Wait until that has ended; ` +
-          `if it never will, \`orrery env\` and \`pulumi cancel -s ${this.name}\` remove its lock.`,
-      );
-    }
+    requireStale(this.name, holders);
     this.#console.warn(`stack ${this.name} was left locked by a command that ended early; the lock is removed`);
     await this.#pulumi(["cancel", "--yes"]);
   }

@@ -4,15 +4,13 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
+import { holdersNamedIn, lockHolders, runningHolders } from "../../../cli/stack/stack-locks.ts";
 import {
-  holdersNamedIn,
   leavingObjects,
-  lockHolders,
   namespaceIn,
   namespacesToDelete,
   outputsIn,
   recoverState,
-  runningHolders,
   withFieldManagers,
 } from "../../../cli/stack/stack-recovery.ts";
 
