@@ -1,4 +1,3 @@
-import { faultTraits } from "../../schema/faults.ts";
 import type { LinkAspect, NetworkEvidence } from "../../schema/links.ts";
 import type { FaultEvidence } from "../../schema/run.ts";
 import type { Protocol } from "../measured-run.ts";
@@ -36,7 +35,7 @@ export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   }
   checkAsked(comparisons, measureFromMs, found);
   for (const change of changes) checkProven(change, comparisons, found);
-  for (const change of changes) checkReplacements(change, network, faults, found);
+  for (const change of changes) checkReplacements(change, network, conductor, found);
   checkOthers(periods, measureFromMs, found);
   if (profile !== undefined) checkProfile(network, profile.name, measureFromMs, found);
   checkAgents(network, faults, found);
@@ -124,18 +123,17 @@ function checkProven({ name, ...change }: NamedChange, comparisons: readonly Com
 function checkReplacements(
   { name, fault, links }: NamedChange,
   { periods }: NetworkEvidence,
-  faults: readonly FaultEvidence[],
+  { faults, members: watched }: Protocol["conductor"],
   found: Findings,
 ): void {
   const concerned = periods.filter((period) => fault === undefined || period.faults.includes(fault));
   const [fromAtMs, toAtMs] = [concerned[0]?.fromAtMs ?? 0, concerned.at(-1)?.toAtMs ?? 0];
   if (concerned.some(({ pods }) => pods === undefined)) return; // older results do not tell which pod was measured
-  const replaced = faults.flatMap(({ kind, members }) => (faultTraits[kind].isReplaced ? members : []));
   for (const { pod, replacementUid, readyAtMs } of faults.flatMap(({ members }) => members)) {
     const isConcerned = links === undefined || links.some(({ from, to }) => from === pod || to === pod);
     if (!isConcerned || replacementUid === null || readyAtMs === null) continue;
     const changedAtMs = concerned.find(({ pods }) => pods?.[pod] === replacementUid)?.fromAtMs ?? toAtMs;
-    const goneAtMs = replaced.find(({ uid }) => uid === replacementUid)?.goneAtMs ?? toAtMs;
+    const goneAtMs = watched?.pods.find(({ uid }) => uid === replacementUid)?.goneAtMs ?? toAtMs;
     const lateMs = Math.min(changedAtMs, goneAtMs) - Math.max(fromAtMs, readyAtMs);
     if (lateMs > mostUnchangedMs) {
       const text = `${name}: the pod that took the place of ${pod} served for ${formatTenths(lateMs)} without it.`;

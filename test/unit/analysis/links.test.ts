@@ -5,6 +5,7 @@ import type { Protocol } from "../../../analysis/measured-run.ts";
 import { binomialTails } from "../../../analysis/metrics/link-aspects.ts";
 import { type NetworkEvidence, plainLink } from "../../../schema/links.ts";
 import type { FaultEvidence } from "../../../schema/run.ts";
+import { podRecord } from "../../support/conductor-results.ts";
 import { linkRun, type SimulatedLinks } from "../../support/link-results.ts";
 
 const all = { at: "5s", for: "10s" };
@@ -138,16 +139,16 @@ describe("a member that is killed while its links are delayed", () => {
     expect(judgedAfter(-1_000, plain).join()).toMatch(/failure: .*kv-1 had a delay of .* off the 60 ms asked for/);
   });
 
-  test("is believed when it was replaced twice before: the first replacement was gone by then", () => {
-    const replaced = (uid: string, replacementUid: string, atMs: number) =>
-      ({
-        ...{ ...kill, actedAtMs: atMs },
-        members: [{ pod: "kv-1", uid, goneAtMs: atMs, replacementUid, readyAtMs: atMs + 500 }],
-      }) as unknown as FaultEvidence;
-    const first = replaced("first", "second", during.fromAtMs - 4_000);
-    const last = replaced("second", during.pods?.["kv-1"] ?? "", during.fromAtMs - 2_000);
-    expect(found({ ...run, conductor: { ...run.conductor, faults: [fault, first, last] } })).toEqual([]);
-    expect(found({ ...run, conductor: { ...run.conductor, faults: [fault, first] } })).toHaveLength(1);
+  test("is believed when its replacement was gone again before the delay began, and only then", () => {
+    const earlier = { ...member, goneAtMs: during.fromAtMs - 4_000, readyAtMs: during.fromAtMs - 3_000 };
+    const faults = [fault, { ...kill, actedAtMs: earlier.goneAtMs, members: [earlier] } as unknown as FaultEvidence];
+    const goneAt = (goneAtMs: number | null): string[] => {
+      const members = { pods: [podRecord("kv-1", { uid: "new", goneAtMs })] };
+      return found({ ...run, conductor: { ...run.conductor, faults, members } });
+    };
+    expect(goneAt(during.fromAtMs - 2_000)).toEqual([]);
+    expect(goneAt(during.fromAtMs + 3_000).join()).toContain("served for 3 s without it");
+    expect(goneAt(null)).toHaveLength(1);
   });
 
   test("is not believed when the replacement served without the delay for a while, or to the end", () => {
