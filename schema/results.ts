@@ -9,6 +9,7 @@ import { faultEvidenceSchema, phaseNames } from "./run.ts";
  * - `spec.json`: the run spec. `experiment.yaml`: the experiment as written.
  * - `workers/<i>/worker.json` ({@link workerResultSchema}) and `workers/<i>/events.parquet` (one row an operation).
  * - `workers/<i>/replication.parquet` (one row for each acknowledged write and member), where replication was observed.
+ * - `tables.sha256`: checksums of the parquet files; absent in older results.
  * - `conductor.json` ({@link conductorResultSchema}): start instant, workers, fault evidence, pods of the network.
  * - `environment.json` ({@link environmentSchema}).
  * - `traces.json` and `metrics.json` (see observed.ts), where the experiment asked for traces and for Prometheus.

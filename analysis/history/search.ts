@@ -29,12 +29,14 @@ export function initialValue(accesses: readonly Access[]): number | null {
       writtenUs.set(access.value, Number.POSITIVE_INFINITY);
     }
   }
-  for (const { kind, value, startUs } of reads.length === 0 ? [] : accesses) {
-    if (kind === "write" && startUs < (writtenUs.get(value) ?? startUs)) writtenUs.set(value, startUs);
+  if (reads.length === 0) return null;
+  for (const { kind, value, startUs } of accesses) {
+    const earliestUs = kind === "write" ? writtenUs.get(value) : undefined;
+    if (earliestUs !== undefined && startUs < earliestUs) writtenUs.set(value, startUs);
   }
   let first: Access | undefined;
   for (const read of reads) {
-    const isOlder = read.endUs < (writtenUs.get(read.value) ?? 0);
+    const isOlder = read.endUs < (writtenUs.get(read.value) ?? Number.POSITIVE_INFINITY);
     if (isOlder && read.endUs < (first?.endUs ?? Number.POSITIVE_INFINITY)) first = read;
   }
   return first?.value ?? null;

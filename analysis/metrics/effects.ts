@@ -74,17 +74,17 @@ function meanwhile(periods: readonly Period[], { fromMs, toMs }: Stretch) {
 
 /** Counts all operations in one pass, however many faults there are. */
 function periodsOf(workers: readonly WorkerData[], faults: readonly Stretch[]): Period[] {
-  const never = Number.POSITIVE_INFINITY;
+  const [earliest, latest] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
   const bounds = [...new Set(faults.flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].sort((a, b) => a - b);
-  const periods = [-never, ...bounds].map((fromMs, place): Period => {
+  const periods = [earliest, ...bounds].map((fromMs, place): Period => {
     const isFaulty = faults.some((fault) => fault.fromMs <= fromMs && fromMs < fault.toMs);
     const answered = isFaulty ? new Numbers() : undefined;
-    return { fromMs, toMs: bounds[place] ?? never, due: 0, failed: 0, firstMs: never, lastMs: -never, answered };
+    return { fromMs, toMs: bounds[place] ?? latest, due: 0, failed: 0, firstMs: latest, lastMs: earliest, answered };
   });
   let place = 0; // logs are nearly in order of time, so the period is this one or near it
   const periodAt = (atMs: number): Period => {
-    while (place < bounds.length && atMs >= (bounds[place] ?? never)) place += 1;
-    while (place > 0 && atMs < (bounds[place - 1] ?? -never)) place -= 1;
+    while (place < bounds.length && atMs >= (bounds[place] ?? latest)) place += 1;
+    while (place > 0 && atMs < (bounds[place - 1] ?? earliest)) place -= 1;
     return periods[place] as Period;
   };
   const answeredAt = (atMs: number): void => {
@@ -93,7 +93,7 @@ function periodsOf(workers: readonly WorkerData[], faults: readonly Stretch[]): 
     if (atMs > period.lastMs) period.lastMs = atMs;
     period.answered?.push(atMs);
   };
-  let endMs = -never;
+  let endMs = earliest;
   eachOperation(workers, ({ intendedMs, completedMs, ok }) => {
     const period = periodAt(intendedMs);
     period.due += 1;

@@ -113,11 +113,14 @@ function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number
     const last = current.at(-1);
     const isOver =
       last !== undefined && Number.isFinite(wholeAtMs) && write.intendedMs - last.intendedMs > failoverRules.quietMs;
-    if (write.intendedMs >= setInByMs && (last === undefined || (isOver && write.intendedMs >= wholeAtMs))) break;
+    const isLate = write.intendedMs >= setInByMs;
+    // A write is answered after it was due, so later ones cannot bring the end of the stretch forward.
+    const isSettled = last === undefined || (isOver && write.intendedMs >= wholeAtMs);
+    if (isLate && isSettled) break;
     const disturbed = !write.ok || write.completedMs - write.intendedMs > thresholdMs;
     if (disturbed) {
       if (isOver) {
-        if (write.intendedMs >= setInByMs) break;
+        if (isLate) break;
         stretches.push({ writes: current, wholeAtMs });
         current = [];
       }

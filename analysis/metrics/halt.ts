@@ -54,7 +54,7 @@ export function longestHalt(writes: Rows<Write>): Halt | undefined {
     : undefined;
 }
 
-/** False where writes were acknowledged too often for a halt. Acknowledgements of one batch count as one. */
+/** False where writes were acknowledged too often for a halt. It keeps one time of each batch, which can only widen gaps. */
 function hasPause(writes: Rows<Write>): boolean {
   const times = new Numbers();
   let lastMs = writes.at(0)?.intendedMs ?? 0;

@@ -91,7 +91,7 @@ function figuresOf(members: readonly Answered[], seconds: number): WriteFigures 
       success_ratio: count === 0 ? null : (count - failed) / count,
       latency_ms: percentilesOf(all),
     },
-    latencyMs: percentilesOf(joined([...good, bad.fill(Number.POSITIVE_INFINITY)])),
+    latencyMs: percentilesOf(joined([...good, bad.map(() => Number.POSITIVE_INFINITY)])),
   };
 }
 

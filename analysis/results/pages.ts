@@ -20,6 +20,7 @@ export function readColumn(file: ArrayBuffer, metadata: FileMetaData, name: stri
   for (const { columns } of metadata.row_groups) {
     const chunk = columns.find(({ meta_data }) => meta_data?.path_in_schema[0] === name)?.meta_data;
     if (chunk === undefined) continue;
+    if (chunk.type !== element.type) throw new Error(`a part of column ${name} is ${chunk.type}, not ${element.type}`);
     const decoder = { ...chunk, pathInSchema: [name], element, schemaPath, parsers: DEFAULT_PARSERS };
     for (const { numbers, indices, present } of pagesOf(file, chunk, decoder, places)) {
       const count = present?.length ?? (indices ?? numbers).length;
@@ -71,9 +72,14 @@ function* pagesOf(
 }
 
 function decoded(bytes: Uint8Array, header: PageHeader, decoder: Decoder) {
-  if (header.data_page_header === undefined) return readDataPageV2(bytes, header, decoder);
-  const page = decompressPage(bytes, header.uncompressed_page_size, decoder.codec, undefined);
-  return readDataPage(page, header.data_page_header, decoder);
+  const { type, data_page_header: first, data_page_header_v2: second } = header;
+  if (type === "DATA_PAGE" && first !== undefined) {
+    return readDataPage(decompressPage(bytes, header.uncompressed_page_size, decoder.codec, undefined), first, decoder);
+  }
+  // Without these lengths hyparquet would read for ever.
+  const lengths = [second?.repetition_levels_byte_length, second?.definition_levels_byte_length];
+  if (type !== "DATA_PAGE_V2" || !lengths.every(Number.isInteger)) throw new Error("the header of a page is damaged");
+  return readDataPageV2(bytes, header, decoder);
 }
 
 const textDecoder = new TextDecoder();

@@ -21,6 +21,7 @@ import { type RunSpec, runSpecSchema, runSpecVersion } from "../../schema/run.ts
 import type { Reason } from "../../schema/summary.ts";
 import { reasons } from "../checks/reasons.ts";
 import { addEncoded, emptyHistogram } from "../metrics/histogram.ts";
+import { requireUnchanged } from "./checksums.ts";
 import { type EventTable, readEvents } from "./events.ts";
 import { type MatchingLines, matchingLines } from "./log-lines.ts";
 import { withoutOlderCommands, withoutOlderFields } from "./older.ts";
@@ -80,6 +81,7 @@ const firstLine = (error: unknown): string => (messageOf(error).split("\n")[0] ?
 /** Reads a file of the folder; whatever goes wrong is damage. */
 async function readPart<T>(folder: string, file: string, read: (path: string) => Promise<T>): Promise<T> {
   try {
+    await requireUnchanged(folder, file);
     return await read(join(folder, file));
   } catch (error) {
     throw codeOf(error) === "ENOENT"

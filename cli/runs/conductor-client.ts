@@ -4,6 +4,7 @@ import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { KubeConfig } from "@kubernetes/client-node";
 import type { z } from "zod";
+import { checksumFile, checksumText } from "../../analysis/results/checksums.ts";
 import { uncollectedSuffix } from "../../analysis/results/run-folders.ts";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { conductorKey } from "../../components/kubernetes/identity.ts";
@@ -108,6 +109,7 @@ export class ConductorClient {
       }
       await writeInto(folder, file.path, body);
     }
+    await writeInto(folder, checksumFile, Buffer.from(checksumText(list.files)));
   }
 
   async #get(path: string): Promise<Buffer> {

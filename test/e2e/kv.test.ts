@@ -122,6 +122,7 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
         "report.html",
         "spec.json",
         "summary.json",
+        "tables.sha256",
         "workers/0/events.parquet",
         "workers/0/replication.parquet",
         "workers/1/worker.json",

@@ -1,7 +1,9 @@
-import { cp, mkdir, rm, writeFile } from "node:fs/promises";
+import { hash } from "node:crypto";
+import { cp, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { describe, expect, test } from "vitest";
+import { checksumFile, checksumText } from "../../../analysis/results/checksums.ts";
 import { readRun } from "../../../analysis/results/read.ts";
 import { InputError } from "../../../schema/errors.ts";
 import { cutFile, editJson, makeRunFolder, type RunOptions } from "../../support/results.ts";
@@ -175,4 +177,34 @@ test("an event log that another program wrote anew is read as the same operation
     await cp(`${file}.new`, file);
   });
   expect(summary).toEqual((await analysed()).summary);
+});
+
+describe("an event log with one wrong bit", () => {
+  const file = "workers/0/events.parquet";
+  const flipped = async (folder: string, placeIn: (bytes: Buffer) => number, bit: number): Promise<void> => {
+    const bytes = await readFile(join(folder, file));
+    const place = placeIn(bytes);
+    await writeFile(join(folder, file), bytes.fill((bytes[place] ?? 0) ^ bit, place, place + 1));
+  };
+  const noteChecksum = async (folder: string): Promise<void> => {
+    const sha256 = hash("sha256", await readFile(join(folder, file)));
+    await writeFile(join(folder, checksumFile), checksumText([{ path: file, sha256 }]).replace("\n", "\r\n"));
+  };
+
+  test("is told by its checksum, also where it could be read", async () => {
+    expect((await analysed({}, noteChecksum)).summary.verdict).toBe("pass");
+    const { summary } = await analysed({}, async (folder) => {
+      await noteChecksum(folder);
+      await flipped(folder, (bytes) => bytes.lastIndexOf("hyparquet"), 0x20);
+    });
+    expect(summary.verdict).toBe("invalid");
+    expect(summary.reasons[0]?.text).toContain(`${file} cannot be read: it has changed since it was collected`);
+  });
+
+  test("is refused without a checksum where texts would be taken for numbers", async () => {
+    const typeOfPhase = (bytes: Buffer): number =>
+      bytes.lastIndexOf(Buffer.from([0x15, 0x0c, 0x19]), bytes.lastIndexOf("phase")) + 1;
+    const { summary } = await analysed({}, (folder) => flipped(folder, typeOfPhase, 0x08));
+    expect(summary.reasons[0]?.text).toContain("a part of column phase is INT64, not BYTE_ARRAY");
+  });
 });

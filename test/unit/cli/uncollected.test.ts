@@ -59,7 +59,7 @@ test("a run can be found at every moment of its collection, and after one that w
   isWell = true;
   await collect();
   expect(found).toEqual(Array(6).fill(loaded.source));
-  expect((await readdir(folder)).sort()).toEqual(["conductor.json", "experiment.yaml", "spec.json"]);
+  expect((await readdir(folder)).sort()).toEqual(["conductor.json", "experiment.yaml", "spec.json", "tables.sha256"]);
   expect(await readdir(join(results, "kv"))).toEqual(["r1"]);
 });
 

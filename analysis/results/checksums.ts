@@ -1,0 +1,26 @@
+import { createHash } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { pipeline } from "node:stream/promises";
+
+/** Has the SHA-256 of a run's parquet files, as `sha256sum` writes them. A damaged one may still be read, with other values. */
+export const checksumFile = "tables.sha256";
+
+export const checksumText = (files: readonly { readonly path: string; readonly sha256: string }[]): string =>
+  files.flatMap(({ path, sha256 }) => (path.endsWith(".parquet") ? `${sha256}  ${path}\n` : [])).join("");
+
+/** @throws Error when a file is not as it was collected; runs of earlier versions have no checksums */
+export async function requireUnchanged(folder: string, file: string): Promise<void> {
+  const text = await readFile(join(folder, checksumFile), "utf8").catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "ENOENT") return "";
+    throw error;
+  });
+  const line = text.split(/\r?\n/).find((one) => one.endsWith(`  ${file}`));
+  if (line === undefined) return;
+  const hash = createHash("sha256");
+  await pipeline(createReadStream(join(folder, file)), hash);
+  if (!line.startsWith(hash.digest("hex"))) {
+    throw new Error(`it has changed since it was collected (if you changed it on purpose, delete ${checksumFile})`);
+  }
+}
