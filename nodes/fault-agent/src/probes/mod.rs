@@ -2,6 +2,7 @@
 
 mod receiver;
 mod sender;
+mod train;
 
 use std::hash::Hasher;
 use std::io;

@@ -4,6 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, UdpSocket};
 
 use serde::Serialize;
 
+use super::train::{Arriving, Train};
 use super::{LARGE, Label, Session};
 use crate::sys;
 
@@ -30,28 +31,14 @@ struct Received {
     us: Vec<i64>,
 }
 
-/// The packets of one train: bytes after its first packet, and the µs from its first packet to its last.
-#[derive(Debug, Serialize)]
-struct Train {
-    from: Ipv4Addr,
-    period: u32,
-    packets: u32,
-    bytes: usize,
-    us: i64,
-    #[serde(skip)]
-    number: u32,
-    #[serde(skip)]
-    first: i64,
-}
-
 /// Notes the packets that come to one pod.
 pub struct Receiver {
     session: Session,
     received: BTreeMap<(Ipv4Addr, u32), (Vec<u32>, Vec<i64>)>,
     kept: usize,
     discarded: u64,
-    arriving: BTreeMap<Ipv4Addr, Train>,
-    arrived: Vec<Train>,
+    arriving: BTreeMap<Ipv4Addr, Arriving>,
+    arrived: Vec<Arriving>,
 }
 
 impl Receiver {
@@ -93,18 +80,8 @@ impl Receiver {
         if self.arriving.get(&from).is_some_and(|train| train.number != number) {
             self.arrived.extend(self.arriving.remove(&from));
         }
-        let train = self.arriving.entry(from).or_insert(Train {
-            from,
-            period,
-            packets: 0,
-            bytes: 0,
-            us: 0,
-            number,
-            first: now,
-        });
-        train.bytes += if train.packets > 0 { LARGE } else { 0 };
-        train.packets += 1;
-        train.us = (now - train.first) / 1000;
+        let train = self.arriving.entry(from);
+        train.or_insert_with(|| Arriving::new(from, period, number)).note(now);
         if following == 0 {
             self.arrived.extend(self.arriving.remove(&from));
         }
@@ -112,11 +89,10 @@ impl Receiver {
 
     pub fn report(&mut self) -> ReceiverReport {
         let now = sys::real_time();
-        let over = |train: &Train| now - train.first - train.us * 1000 > TRAIN_OVER;
+        let over = |train: &Arriving| now - train.last() > TRAIN_OVER;
         let (over, arriving) = take(&mut self.arriving).into_iter().partition(|(_, train)| over(train));
         self.arriving = arriving;
         self.arrived.extend(BTreeMap::into_values(over));
-        self.arrived.retain(|train| train.bytes > 0);
         let received = take(&mut self.received).into_iter();
         self.kept = 0;
         ReceiverReport {
@@ -128,7 +104,7 @@ impl Receiver {
                     us,
                 })
                 .collect(),
-            trains: take(&mut self.arrived),
+            trains: self.arrived.drain(..).filter_map(|train| train.measured()).collect(),
             discarded: take(&mut self.discarded),
         }
     }
