@@ -67,10 +67,14 @@ function checkAsked(comparisons: readonly Comparison[], measureFromMs: number, f
         : `the link from ${worst.link.from} to ${worst.link.to} ${differs(aspect, asked, worst)}${others}`;
     const text = `${whenText(period, measureFromMs)}, ${what}.`;
     const isLate = period.wanderMs > linkTolerances.delayMs && ["delay", "jitter", "bandwidth"].includes(aspect);
-    if (isLate) found.failure(text, fixes.quieter, "machine");
+    if (isLate || (aspect === "bandwidth" && hadStalls(period))) found.failure(text, fixes.quieter, "machine");
     else found.failure(text, fixes.agents);
   }
 }
+
+/** True where links that were left alone had late packets, then or around that time: these spoil the measure of a bandwidth. */
+const hadStalls = ({ readings }: LinkPeriod): boolean =>
+  readings.some(({ usualSpreadMs }) => (usualSpreadMs ?? 0) > linkTolerances.latePacketsMs);
 
 /** `had a delay of 0.1 ms, 49.9 ms off the 50 ms asked for` */
 function differs(aspect: LinkAspect, asked: number, reading: LinkReading): string {

@@ -46,6 +46,18 @@ describe.each(faults)("%j", (fault, finding) => {
   });
 });
 
+test("a wrong bandwidth is put down to the machine only where it held up packets on plain links, too", () => {
+  const links: SimulatedLinks = { faults: [{ ...all, kind: "bandwidth", rate: "10Mbit/s" }], actual: () => plainLink };
+  const stalled = withNetwork(links, ({ periods }) => ({
+    periods: periods.map((period) => ({
+      ...period,
+      links: period.links.map((link) => ({ ...link, delayMs: link.delayMs && { ...link.delayMs, p95: 9 } })),
+    })),
+  }));
+  expect(stalled).toEqual([expect.stringMatching(/^failure of the machine: .* a bandwidth of/)]);
+  expect(judged(links)).toEqual([expect.stringMatching(/^failure: .* a bandwidth of/)]);
+});
+
 const cutOne = { ...all, kind: "partition", links: { from: { ordinals: [0] }, to: { ordinals: [1] } } };
 const agentLog = { atMs: linkRun({}).conductor.startAtMs ?? 0, what: "the agent of node-1 was lost" };
 const during = { ...agentLog, atMs: agentLog.atMs + 12_000 };
