@@ -1,0 +1,52 @@
+import { type Browser, chromium } from "playwright-core";
+import { summarySchema } from "../schema/summary.ts";
+import { execute, orreryOnce } from "../test/support/cli.ts";
+import { OrreryHome } from "../toolchain/home.ts";
+import { resolveTools } from "../toolchain/toolchain.ts";
+
+/**
+ * Runs an experiment with and without its page open in a browser, in turns, and prints what `orrery compare` makes of it:
+ * `node scripts/benchmark-watched.ts <runs a side> <experiment> [--set …]`.
+ * The browser runs on this machine; the runs stay in `results/`.
+ */
+const [count = "", ...experiment] = process.argv.slice(2);
+if (!(Number(count) > 0) || experiment.length === 0) throw new Error("name the runs a side, then the experiment");
+const tools = await resolveTools(OrreryHome.fromEnvironment(), ["chromium"]);
+const browser = await chromium.launch({ executablePath: tools.path("chromium"), args: ["--no-sandbox"] });
+
+/** Makes one run, watched where there is a browser; returns its name. */
+async function run(watcher?: Browser): Promise<string> {
+  const page = await watcher?.newPage();
+  const address = Promise.withResolvers<string>();
+  const args = ["cli/orrery.js", "run", ...experiment, "--json", ...(page ? ["--ui"] : [])];
+  const [{ stdout, stderr }] = await Promise.all([
+    execute(process.execPath, args, {
+      onStderr: (text) => /watched at (\S+)/.exec(text)?.slice(1).forEach(address.resolve),
+    }),
+    page &&
+      address.promise.then(async (url) => {
+        await page.goto(url);
+        await page.locator("#time-part svg.wide").first().waitFor({ timeout: 600_000 }); // it really draws the run
+      }),
+  ]);
+  await page?.close();
+  if (stdout === "") throw new Error(stderr);
+  const summary = summarySchema.parse(JSON.parse(stdout));
+  console.error(`${page ? "watched" : "unwatched"}: ${summary.run}, ${summary.verdict}`);
+  return `${summary.experiment}/${summary.run}`;
+}
+
+try {
+  await run(); // deploys the network
+  const [unwatched, watched]: [string[], string[]] = [[], []];
+  for (let turn = 0; turn < 2 * Number(count); turn += 1) {
+    const isWatched = turn % 4 === 1 || turn % 4 === 2; // ABBA, so that a drift of the machine favours neither
+    (isWatched ? watched : unwatched).push(await run(isWatched ? browser : undefined));
+  }
+  const sides = [unwatched.join(), watched.join()];
+  const { stdout, stderr } = await orreryOnce(["compare", ...sides, "--leave-out-invalid"]);
+  console.log(stdout || stderr);
+} finally {
+  await browser.close();
+  console.error((await orreryOnce(["destroy", ...experiment.slice(0, 1)])).stderr);
+}
