@@ -17,7 +17,10 @@ import { execute, orrery } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { expectPass } from "../support/verdict.ts";
 
-/** Two networks under load for half an hour, with every fault that they can take, take no more at the end than at first, and leave the machine as it was. */
+/**
+ * Two networks under load for half an hour, with every fault that they can take, use no more at the end than at first, and
+ * leave the machine as it was.
+ */
 const minutes = Number(process.env.LONG_MINUTES ?? 30);
 const betweenFaultsMs = 20_000;
 const hourMs = 3_600_000;
@@ -97,7 +100,10 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
         reasons.map(({ text }) => text),
       );
     }
-    for (const summary of summaries) expectPass(summary);
+    for (const summary of summaries) {
+      expectPass(summary);
+      expect(summary.faults.filter(({ applied }) => applied).length).toBeGreaterThan(0.9 * summary.faults.length);
+    }
     expect(summaries[0]?.durability).toMatchObject({ lost: 0, missing: 0 });
     expectNoGrowth(before, after, 1);
     expectNoGrowth(early, late, 1.1);
