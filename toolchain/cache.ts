@@ -1,9 +1,8 @@
-import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
 import { lstat, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
+import { sha256Of } from "../schema/file-digest.ts";
 import { exec } from "./exec.ts";
 import { ifMissing } from "./files.ts";
 import type { ToolSpec, VersionProbe } from "./tool-spec.ts";
@@ -118,13 +117,6 @@ async function requireVersion(
 export async function freshFolder(folder: string): Promise<void> {
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-}
-
-/** The SHA-256 of a file, in hexadecimal. */
-export async function sha256Of(path: string): Promise<string> {
-  const hash = createHash("sha256");
-  for await (const chunk of createReadStream(path, { highWaterMark: 1024 * 1024 })) hash.update(chunk as Buffer);
-  return hash.digest("hex");
 }
 
 function parseManifest(text: string): Manifest | undefined {

@@ -3,7 +3,7 @@ import { basename, dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Response } from "undici";
 import { EnvironmentError } from "../schema/errors.ts";
-import { sha256Of } from "./cache.ts";
+import { sha256Of } from "../schema/file-digest.ts";
 import { ifMissing } from "./files.ts";
 import { get, NetworkError } from "./network.ts";
 import { type Progress, runTask, startEta } from "./progress.ts";

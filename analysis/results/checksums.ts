@@ -1,8 +1,6 @@
-import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { pipeline } from "node:stream/promises";
+import { sha256Of } from "../../schema/file-digest.ts";
 
 /** Has the SHA-256 of a run's parquet files, as `sha256sum` writes them. A damaged one may still be read, with other values. */
 export const checksumFile = "tables.sha256";
@@ -17,10 +15,7 @@ export async function requireUnchanged(folder: string, file: string): Promise<vo
     throw error;
   });
   const line = text.split(/\r?\n/).find((one) => one.endsWith(`  ${file}`));
-  if (line === undefined) return;
-  const hash = createHash("sha256");
-  await pipeline(createReadStream(join(folder, file)), hash);
-  if (!line.startsWith(hash.digest("hex"))) {
+  if (line !== undefined && !line.startsWith(await sha256Of(join(folder, file)))) {
     throw new Error(`it has changed since it was collected (if you changed it on purpose, delete ${checksumFile})`);
   }
 }

@@ -6,6 +6,7 @@ import { Readable, Transform } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { ReadableStream } from "node:stream/web";
 import { z } from "zod";
+import { sha256Of } from "../../schema/file-digest.ts";
 import { podRecordSchema } from "../../schema/member-pods.ts";
 import { faultEvidenceSchema, type RunSpec } from "../../schema/run.ts";
 import { noEvidence } from "./faults/fault.ts";
@@ -149,7 +150,7 @@ export class RunStore {
       if (found !== sha256) {
         throw new Refused(400, `${path} arrived damaged: sha256 ${found}, expected ${sha256}; send it again`);
       }
-      const kept = await digestOf(target);
+      const kept = await sha256Of(target).catch(ifMissing);
       if (kept !== undefined && kept !== found) {
         throw new Refused(409, `${path} is already kept with another content (sha256 ${kept})`);
       }
@@ -184,7 +185,7 @@ export class RunStore {
     const files: KeptFile[] = [];
     for (const path of paths) {
       const { size } = await stat(join(root, path));
-      files.push({ path, bytes: size, sha256: (await digestOf(join(root, path))) ?? "" });
+      files.push({ path, bytes: size, sha256: await sha256Of(join(root, path)) });
     }
     return files;
   }
@@ -215,18 +216,6 @@ async function receive(body: ReadableStream, file: string): Promise<string> {
     },
   });
   await pipeline(Readable.fromWeb(body), hashing, createWriteStream(file, { flush: true }));
-  return hash.digest("hex");
-}
-
-async function digestOf(file: string): Promise<string | undefined> {
-  const handle = await open(file).catch(ifMissing);
-  if (handle === undefined) {
-    return undefined;
-  }
-  const hash = createHash("sha256");
-  for await (const chunk of handle.createReadStream()) {
-    hash.update(chunk);
-  }
   return hash.digest("hex");
 }
 

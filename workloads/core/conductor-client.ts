@@ -1,10 +1,10 @@
-import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Agent, type Dispatcher, request } from "undici";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
+import { sha256Of } from "../../schema/file-digest.ts";
 import {
   type FaultEvidence,
   joinReplySchema,
@@ -152,15 +152,11 @@ export class ConductorClient {
 
   /** Delivers a file; it is on the conductor's volume, checked, when this returns. */
   async deliver(name: string, file: string, limitMs: number): Promise<void> {
-    const hash = createHash("sha256");
-    for await (const part of createReadStream(file)) {
-      hash.update(part);
-    }
     const { size } = await stat(file);
     await this.#ask(`files/${name}`, limitMs, undefined, {
       method: "PUT",
       body: () => createReadStream(file),
-      headers: { "x-orrery-sha256": hash.digest("hex"), "content-length": String(size) },
+      headers: { "x-orrery-sha256": await sha256Of(file), "content-length": String(size) },
     });
   }
 
