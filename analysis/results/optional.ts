@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { z } from "zod";
 import { type TracesFile, tracesFileSchema } from "../../schema/observed.ts";
+import { requireUnchanged } from "./checksums.ts";
 
 /** A part of the results that no verdict rests on: null where it is not there, or why it cannot be shown. */
 export type Optional<T> = T | { readonly reason: string } | null;
@@ -57,8 +58,11 @@ export interface PeerTables {
 
 /** Tables of what peers measured of each other, which the first worker collects. */
 export const readPeerTables = (runFolder: string): Promise<Optional<PeerTables>> => {
-  const rowsOf = async (table: string): Promise<unknown> =>
-    await parquetReadObjects({ file: await asyncBufferFromFile(join(runFolder, "workers", "0", `${table}.parquet`)) });
+  const rowsOf = async (table: string): Promise<unknown> => {
+    const file = `workers/0/${table}.parquet`;
+    await requireUnchanged(runFolder, file);
+    return await parquetReadObjects({ file: await asyncBufferFromFile(join(runFolder, file)) });
+  };
   return readOptional(
     async () => ({
       pairs: pairs.parse(await rowsOf("pairs")),

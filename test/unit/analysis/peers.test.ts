@@ -2,6 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { writeReports } from "../../../analysis/report/files.ts";
+import { checksumFile, checksumText } from "../../../analysis/results/checksums.ts";
 import { analyseRun } from "../../../analysis/summary.ts";
 import { startAtMs } from "../../support/operation-results.ts";
 import { type SimulatedPeers, writePeerTables } from "../../support/peer-results.ts";
@@ -43,4 +44,13 @@ test("runs without such tables have no such section; a damaged one is said to be
     await writeFile(join(folder, "workers/0/link_use.parquet"), "nonsense");
   });
   expect(damaged).toContain("is not whole");
+});
+
+test("a table that can be read, but is not the one that was collected, is not shown", async () => {
+  const changed = await report(async (folder) => {
+    await writePeerTables(folder, peers);
+    const collected = { path: "workers/0/link_use.parquet", sha256: "0".repeat(64) };
+    await writeFile(join(folder, checksumFile), checksumText([collected]));
+  });
+  expect(changed).toContain("is not whole");
 });
