@@ -36,7 +36,8 @@ describe.skipIf(!cluster.available)("a search for faults", () => {
       const study = async (content: object): Promise<StudyRecord> => {
         const file = join(place, "study.yaml");
         await writeFile(file, JSON.stringify({ schema: "orrery/study/v1", ...content }));
-        const args = [join(project, "cli/orrery.js"), "study", file, "--json", "--found", place, "--results", place];
+        const flags = ["--json", "--destroy", "--found", place, "--results", place];
+        const args = [join(project, "cli/orrery.js"), "study", file, ...flags];
         const { code, stdout, stderr } = await execute(process.execPath, args, { env: cluster.environment() });
         expect(code, stderr).toBe(1);
         return JSON.parse(stdout);
