@@ -113,6 +113,7 @@ export class LinkControl {
     const isCleared = await this.#clear();
     return await this.#turns.do(async () => {
       await this.#collect();
+      for (const period of this.#periods) period.finish(Number.POSITIVE_INFINITY);
       const areReleased = await this.#agents.release();
       const { changedBy } = this.#dependencies.agents;
       return {
@@ -285,8 +286,9 @@ export class LinkControl {
         this.#note(`the agent of ${node} may have left the links of ${pod} alone: ${what}`);
         this.#failures.add(pod, what, nowMs); // it is told again at the next tick
       }
-      for (const [pod, report] of Object.entries(pods)) {
-        for (const period of this.#periods) period.take(pod, report, names);
+      for (const pod of this.#pods.values()) {
+        const report = pods[pod.name];
+        if (report !== undefined) for (const period of this.#periods) period.take(pod, report, names);
       }
     }
     for (const period of this.#periods) period.finish(this.#dependencies.now());

@@ -1,4 +1,5 @@
 import { isPlain, type Link, type LinkShape, type NetworkEvidence } from "../../../schema/links.ts";
+import type { PlacedPod } from "../kubernetes-objects.ts";
 import type { AgentReport } from "./agent-connection.ts";
 import { LinkTally } from "./tally.ts";
 
@@ -70,6 +71,8 @@ export class Period {
   readonly pods: Readonly<Record<string, string>>;
   readonly #faults: readonly number[];
   readonly #tallies: readonly LinkTally[];
+  /** Pods whose counts have been taken since the end. An agent forgets the counts of a pod that dies. */
+  readonly #heard = new Set<string>();
   #toAtMs: number | undefined;
   #isFinished = false;
 
@@ -98,14 +101,14 @@ export class Period {
   end(atMs: number, pods: Period["pods"]): void {
     if (!this.isOpen) return;
     this.#toAtMs = atMs;
-    const isGone = (pod: string): boolean => this.pods[pod] !== pods[pod];
-    for (const tally of this.#tallies) if (isGone(tally.link.from) || isGone(tally.link.to)) tally.cutShort();
+    this.#cutShort((pod) => this.pods[pod] !== pods[pod]);
   }
 
   /** Keeps only its result once nothing more can come, so that a long run does not need more and more memory. */
   finish(nowMs: number): void {
     if (this.#isFinished || this.#toAtMs === undefined || nowMs - this.#toAtMs < afterEndMs) return;
     this.#isFinished = true;
+    this.#cutShort((pod) => !this.#heard.has(pod));
     for (const tally of this.#tallies) tally.finish();
   }
 
@@ -119,8 +122,13 @@ export class Period {
   }
 
   /** @param names Pods by address. */
-  take(pod: string, report: AgentReport["pods"][string], names: ReadonlyMap<string, string>): void {
-    if (this.#isFinished) return;
+  take(
+    { name: pod, uid }: Pick<PlacedPod, "name" | "uid">,
+    report: AgentReport["pods"][string],
+    names: ReadonlyMap<string, string>,
+  ): void {
+    if (this.#isFinished || uid !== this.pods[pod]) return;
+    if (!this.isOpen) this.#heard.add(pod);
     for (const [address, counts] of Object.entries(report.sent)) {
       const count = counts[this.number];
       if (count !== undefined) this.#tally(pod, names.get(address))?.sent(count);
@@ -141,6 +149,10 @@ export class Period {
       pods: { ...this.pods },
       links: this.#tallies.map((tally) => tally.result()),
     };
+  }
+
+  #cutShort(isGone: (pod: string) => boolean): void {
+    for (const tally of this.#tallies) if (isGone(tally.link.from) || isGone(tally.link.to)) tally.cutShort();
   }
 
   #tally(from: string | undefined, to: string | undefined): LinkTally | undefined {
