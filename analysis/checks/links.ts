@@ -66,15 +66,22 @@ function checkAsked(comparisons: readonly Comparison[], measureFromMs: number, f
         ? `${plural(readings.length, "link")} together had ${together(comparison)}`
         : `the link from ${worst.link.from} to ${worst.link.to} ${differs(aspect, asked, worst)}${others}`;
     const text = `${whenText(period, measureFromMs)}, ${what}.`;
-    const isLate = period.wanderMs > linkTolerances.delayMs && ["delay", "jitter", "bandwidth"].includes(aspect);
-    if (isLate || (aspect === "bandwidth" && hadStalls(period))) found.failure(text, fixes.quieter, "machine");
+    if (isOfMachine(comparison)) found.failure(text, fixes.quieter, "machine");
     else found.failure(text, fixes.agents);
   }
 }
 
-/** True where links that were left alone had late packets, then or around that time: these spoil the measure of a bandwidth. */
-const hadStalls = ({ readings }: LinkPeriod): boolean =>
-  readings.some(({ usualSpreadMs }) => (usualSpreadMs ?? 0) > linkTolerances.latePacketsMs);
+/** True where links that were left alone had late packets too, then or around that time, and these explain what is off. */
+function isOfMachine({ aspect, asked, period, off }: Comparison): boolean {
+  if (period.wanderMs > linkTolerances.delayMs) return ["delay", "jitter", "bandwidth"].includes(aspect);
+  const hadStalls = period.readings.some(({ usualSpreadMs }) => (usualSpreadMs ?? 0) > linkTolerances.latePacketsMs);
+  const isOnlyHeldUp = ({ link: { delayMs }, addedMs }: LinkReading): boolean => {
+    if (delayMs === null || addedMs === null) return false;
+    const fastestMs = addedMs - (delayMs.p50 - delayMs.p5);
+    return addedMs > asked && fastestMs <= asked + linkTolerances.delayMs;
+  };
+  return hadStalls && (aspect === "bandwidth" || (aspect === "delay" && off.every(isOnlyHeldUp)));
+}
 
 /** `had a delay of 0.1 ms, 49.9 ms off the 50 ms asked for` */
 function differs(aspect: LinkAspect, asked: number, reading: LinkReading): string {

@@ -31,6 +31,8 @@ type Period = NetworkEvidence["periods"][number];
 
 /** Fewer probes say nothing of a delay. */
 export const leastProbes = 20;
+/** By so much the medians of calm periods differ. */
+const stillCalmMs = 1;
 
 /** A link's name, to find it by. */
 export const linkKey = ({ from, to }: Link): string => `${from} ${to}`;
@@ -102,6 +104,12 @@ function undisturbed(link: Link, periods: readonly Period[], index: number): Mea
   ];
 }
 
+/** Periods in which a busy machine held up most packets are left out: their median is far above their fastest packets. */
+function usualDelayMs(delays: readonly NonNullable<MeasuredLink["delayMs"]>[]): number {
+  const calmestMs = Math.min(...delays.map(({ p5, p50 }) => p50 - p5));
+  return median(delays.flatMap(({ p5, p50 }) => (p50 - p5 <= calmestMs + stillCalmMs ? p50 : [])));
+}
+
 function readingOf(link: MeasuredLink, period: Period, usual: readonly MeasuredLink[]): LinkReading {
   const { delayMs } = link;
   const delays = usual.flatMap((one) => one.delayMs ?? []);
@@ -109,7 +117,7 @@ function readingOf(link: MeasuredLink, period: Period, usual: readonly MeasuredL
     link,
     asked: link.shape ?? plainLink,
     lastedMs: period.toAtMs - period.fromAtMs,
-    addedMs: delayMs === null || delays.length === 0 ? null : delayMs.p50 - median(delays.map(({ p50 }) => p50)),
+    addedMs: delayMs === null || delays.length === 0 ? null : delayMs.p50 - usualDelayMs(delays),
     spreadMs: delayMs === null ? null : delayMs.p95 - delayMs.p5,
     usualSpreadMs: delays.length === 0 ? null : Math.max(...delays.map(({ p5, p95 }) => p95 - p5)),
   };

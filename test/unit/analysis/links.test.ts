@@ -58,6 +58,35 @@ test("a wrong bandwidth is put down to the machine only where it held up packets
   expect(judged(links)).toEqual([expect.stringMatching(/^failure: .* a bandwidth of/)]);
 });
 
+describe("a delay of all links, on a machine that holds up most packets now and then", () => {
+  const delay = { ...all, kind: "delay", delay: "50ms" };
+  /** @param heldMs For each period, by how much the median is later; the fastest packets are not. */
+  const heldUp = (heldMs: readonly number[], actualMs = 50): string[] =>
+    withNetwork(
+      { faults: [delay], actual: (asked) => ({ ...asked, delayMs: asked.delayMs && actualMs }) },
+      ({ periods }) => ({
+        periods: periods.map((period, index) => ({
+          ...period,
+          links: period.links.map(({ delayMs: ms, ...link }) => {
+            const lateMs = heldMs[index] ?? 0;
+            return { ...link, delayMs: ms && { ...ms, p50: ms.p50 + lateMs, p95: ms.p95 + 5 * lateMs } };
+          }),
+        })),
+      }),
+    ).filter((text) => text.startsWith("failure"));
+
+  test("is measured against the calm periods", () => {
+    expect(heldUp([12, 0, 0])).toEqual([]);
+    expect(heldUp([12, 0, 0], 56)).toEqual([expect.stringMatching(/^failure: .* off the 50 ms/)]);
+  });
+
+  test("is put down to the machine where it is too long, but not for the fastest packets", () => {
+    expect(heldUp([1, 5, 0])).toEqual([expect.stringMatching(/^failure of the machine: .* off the 50 ms/)]);
+    expect(heldUp([0, 5, 0])).toEqual([expect.stringMatching(/^failure: /)]);
+    expect(heldUp([1, 5, 0], 0)).toEqual([expect.stringMatching(/^failure: /)]);
+  });
+});
+
 const cutOne = { ...all, kind: "partition", links: { from: { ordinals: [0] }, to: { ordinals: [1] } } };
 const agentLog = { atMs: linkRun({}).conductor.startAtMs ?? 0, what: "the agent of node-1 was lost" };
 const during = { ...agentLog, atMs: agentLog.atMs + 12_000 };
