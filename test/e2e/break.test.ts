@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { parseExperiment } from "../../schema/load.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
 import { execute } from "../support/cli.ts";
@@ -19,17 +19,22 @@ const hourMs = 3_600_000;
 
 describe.skipIf(!cluster.available)("a search for faults", () => {
   let folder: string;
+  let hasFailed = false;
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-break-"));
   });
   afterAll(async () => {
-    if (folder !== undefined) await rm(folder, { recursive: true, force: true });
+    if (folder !== undefined && !hasFailed) await rm(folder, { recursive: true, force: true });
   });
 
   test.each(known)(
     "finds %s within ten minutes, and hands back an experiment with two faults at most that shows them in 8 of 10 runs",
     { timeout: hourMs },
     async (what, example, finding) => {
+      onTestFailed(() => {
+        hasFailed = true;
+        console.log(`studies and what they found are kept in ${folder}`);
+      });
       const project = example === "kv" ? await checkoutWithForgetfulStore(join(folder, "checkout")) : resolve(".");
       const place = join(folder, example);
       await mkdir(place);
