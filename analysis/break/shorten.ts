@@ -34,7 +34,9 @@ const rules = {
   /** For simpler ones than one that broke each time. */
   always: { runs: 3, misses: 0 },
   /** For the shortest one, which is to show the finding to whoever runs it. */
-  surely: { runs: countedRuns, misses: 1 },
+  surely: { runs: countedRuns, misses: 0 },
+  /** For faults that are known to break it, several times in a run. */
+  again: { runs: 2, misses: 1 },
 } as const satisfies Readonly<Record<string, Rule>>;
 
 /** Runs in a row that tell nothing, after which a schedule is given up. */
@@ -55,7 +57,7 @@ export class Shortening {
   readonly #plan: SearchPlan;
   readonly #experience: Experience;
   /** Time that all runs of the search may have taken by then. */
-  readonly #untilMs: number;
+  #untilMs: number;
   readonly #report: (finding: Finding) => void;
   /** Time of a run after its last fault. */
   readonly #afterwardsMs: number;
@@ -87,8 +89,7 @@ export class Shortening {
     this.#take(fewest);
     const best = yield* this.#simplified(fewest);
     this.#take(best);
-    yield* this.#breaks(best, rules.surely);
-    yield* this.#countRuns(yield* this.#moreOften(best));
+    yield* this.#countRuns(yield* this.#surely(best));
   }
 
   /** The fewest faults around the time when it broke that break it again; where they do so only at times, several times in a run. */
@@ -157,12 +158,20 @@ export class Shortening {
     return this.#scheduleOf(faults, from);
   }
 
-  /** With its faults several times in each run, where more than one run did not show it. */
-  *#moreOften(from: Schedule): Runs<Schedule> {
+  /**
+   * The schedule itself if it breaks the network in each of the counted runs. Where it does not, or where there is no time to
+   * find out, its faults happen several times in a run: a few runs cannot tell "always" from "three times in four".
+   */
+  *#surely(from: Schedule): Runs<Schedule> {
+    if (from.repeat !== undefined || from.faults.length === 0) return from;
+    const canBeCounted = this.#spentAfter(from, countedRuns - this.#has(from).of) <= this.#untilMs;
+    if (canBeCounted && (yield* this.#breaks(from, rules.surely))) return from;
     const { broke, of } = this.#has(from);
-    if (from.repeat !== undefined || from.faults.length === 0 || of - broke <= rules.surely.misses) return from;
-    const often = this.#often(from, Math.ceil(Math.log(missed) / Math.log(1 - broke / (of + 1))));
-    return often !== undefined && (yield* this.#breaks(often, rules.likely)) ? often : from;
+    const often = this.#often(from, Math.max(2, Math.ceil(Math.log(missed) / Math.log(1 - broke / (of + 1)))));
+    if (often === undefined) return from;
+    // These runs come before the search for other findings.
+    this.#untilMs = Math.min(this.#plan.forMs, Math.max(this.#untilMs, this.#spentAfter(often, rules.again.runs)));
+    return (yield* this.#breaks(often, rules.again)) ? often : from;
   }
 
   *#countRuns(schedule: Schedule): Runs<void> {
@@ -205,13 +214,16 @@ export class Shortening {
 
   /** Makes one more run, unless the time is over or the last ones told nothing. */
   *#make(schedule: Schedule, untold = mostUntold): Runs<boolean> {
-    const { spentMs, besideLoadMs } = this.#experience;
-    const isLate = spentMs + schedule.measureMs + besideLoadMs > this.#untilMs;
-    if (isLate || this.#has(schedule).untold >= untold) return false;
+    if (this.#spentAfter(schedule, 1) > this.#untilMs || this.#has(schedule).untold >= untold) return false;
     this.#experience.add(schedule, yield schedule);
     const { broke, of } = this.#has(schedule);
     this.#tell(broke > 0 && broke === of ? schedule : (this.#best ?? schedule)); // what is tried is shorter than the best
     return true;
+  }
+
+  /** Time that the search will have taken after more runs of a schedule. */
+  #spentAfter({ measureMs }: Schedule, runs: number): number {
+    return this.#experience.spentMs + runs * (measureMs + this.#experience.besideLoadMs);
   }
 
   #has(schedule: Schedule): Counted {

@@ -92,7 +92,7 @@ export async function loadStudy(file: string, changes: Changes = {}): Promise<Lo
 }
 
 /** Searches for faults of other versions chose other runs, so that they cannot go on. */
-const searchVersion = 1;
+const searchVersion = 2;
 
 function faultsToTry(
   { with: kinds, ...range }: Break,
