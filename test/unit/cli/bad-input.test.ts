@@ -1,10 +1,11 @@
-import { mkdtemp, readdir, readFile, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { orrery } from "../../support/cli.ts";
 
 const folder = await mkdtemp(join(tmpdir(), "orrery-cli-"));
+afterAll(() => rm(folder, { recursive: true }));
 const home = join(folder, "home");
 const environment = { ORRERY_HOME: home, KUBECONFIG: join(folder, "kubeconfig") };
 const experiment = await readFile("examples/kv.yaml", "utf8");

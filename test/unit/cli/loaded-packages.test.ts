@@ -1,7 +1,7 @@
-import { mkdtemp, readFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { execute } from "../../support/cli.ts";
 
 /** Packages that take long to load, by what needs them. */
@@ -26,7 +26,9 @@ test.each<[string, readonly string[]]>([
   ["watch --help", [...slow.deploying, ...slow.reports]],
   ["compare --help", all],
 ])("`orrery %s` answers at once: it loads nothing that it does not use", async (command, unwanted) => {
-  const list = join(await mkdtemp(join(tmpdir(), "orrery-loaded-")), "packages");
+  const folder = await mkdtemp(join(tmpdir(), "orrery-loaded-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const list = join(folder, "packages");
   const args = ["--import", "./test/support/loaded-packages.ts", "cli/orrery.js", ...command.split(" ")];
   const { code, stderr } = await execute(process.execPath, args, { env: { LOADED_PACKAGES: list } });
   expect(code, stderr).toBe(0);

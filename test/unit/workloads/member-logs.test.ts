@@ -1,7 +1,7 @@
-import { mkdtemp, readFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import type { PodRecord } from "../../../schema/member-pods.ts";
 import type { LoggedLine } from "../../../workloads/conductor/kubernetes-objects.ts";
 import { MemberLogs, type MemberLogsDependencies } from "../../../workloads/conductor/member-logs.ts";
@@ -12,7 +12,9 @@ const pod = (name: string) => ({ pod: name, containers: [{ name: "member" }] }) 
 
 /** Follows one member whose containers wrote this one after the other, as the API server tells it. */
 async function kept(containers: readonly (readonly LoggedLine[])[], settings: Partial<MemberLogsDependencies> = {}) {
-  const file = join(await mkdtemp(join(tmpdir(), "orrery-logs-")), "logs.jsonl");
+  const folder = await mkdtemp(join(tmpdir(), "orrery-logs-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const file = join(folder, "logs.jsonl");
   let asked = 0;
   const logs = new MemberLogs(beganMs, {
     file,
