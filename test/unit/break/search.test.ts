@@ -77,15 +77,21 @@ test("a loss that shows in one run of ten is told as that", () => {
   expect(broke / of).toBeLessThan(0.5);
 });
 
-test.each([10, 20])("what a fault breaks three times in four is shown by nearly every run, in %i minutes", (minutes) => {
-  const mostly: Weakness = (faults, random) => faults.find(({ kind }) => kind === "kill" && random() < 0.75)?.atMs;
-  const shown = seeds.flatMap((seed) => {
-    const network = new SimulatedFaults({ "lost-writes": mostly }, seed);
-    const found = search(network, planFor(seed, minutes)).findings.get("lost-writes");
-    return Array.from({ length: 20 }, () => found !== undefined && network.make(found.schedule).seen.broken.length > 0);
-  });
-  expect(shown.filter(Boolean).length / shown.length).toBeGreaterThan(0.9);
-});
+test.each([10, 20])(
+  "what a fault breaks three times in four is shown by nearly every run, in %i minutes",
+  (minutes) => {
+    const mostly: Weakness = (faults, random) => faults.find(({ kind }) => kind === "kill" && random() < 0.75)?.atMs;
+    const shown = seeds.flatMap((seed) => {
+      const network = new SimulatedFaults({ "lost-writes": mostly }, seed);
+      const found = search(network, planFor(seed, minutes)).findings.get("lost-writes");
+      return Array.from(
+        { length: 20 },
+        () => found !== undefined && network.make(found.schedule).seen.broken.length > 0,
+      );
+    });
+    expect(shown.filter(Boolean).length / shown.length).toBeGreaterThan(0.9);
+  },
+);
 
 test("faults that broke the network in each of eight runs happen once", () => {
   const always: Weakness = (faults) => faults.find(({ kind }) => kind === "kill")?.atMs;
