@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use hyper::StatusCode;
+use hyper::header::{CONNECTION, HeaderValue};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
@@ -25,6 +26,7 @@ pub const SILENCE: Duration = Duration::from_secs(120);
 
 /// Serves clients until `stop`, and then finishes open requests. Until there is an `app`, the node waits for its data file.
 /// The kernel keeps connections waiting beyond `most`. Those on which nothing moves for `silence` end.
+/// The last eighth of `most` is not available for keep-alive: idle connections of a driver must not lock out readiness probes.
 pub async fn serve(
     listener: TcpListener,
     app: Arc<OnceLock<App>>,
@@ -44,9 +46,10 @@ pub async fn serve(
         };
         match accepted {
             Ok((stream, _)) => {
-                let (app, stop) = (app.clone(), stop.clone());
+                let (app, stop, slots) = (app.clone(), stop.clone(), slots.clone());
+                let is_crowded = move || slots.available_permits() < most / 8;
                 tokio::spawn(async move {
-                    serve_one(stream, app, stop, silence).await;
+                    serve_one(stream, app, stop, silence, is_crowded).await;
                     drop(slot);
                 });
             }
@@ -60,7 +63,13 @@ pub async fn serve(
     let _all = slots.acquire_many(most as u32).await;
 }
 
-async fn serve_one(stream: TcpStream, app: Arc<OnceLock<App>>, mut stop: watch::Receiver<bool>, silence: Duration) {
+async fn serve_one(
+    stream: TcpStream,
+    app: Arc<OnceLock<App>>,
+    mut stop: watch::Receiver<bool>,
+    silence: Duration,
+    is_crowded: impl Fn() -> bool + Clone,
+) {
     // The kernel ends connections whose clients do not take what they are sent.
     let timed = SockRef::from(&stream).set_tcp_user_timeout(Some(silence));
     if let Err(error) = timed.and_then(|()| stream.set_nodelay(true)) {
@@ -68,16 +77,22 @@ async fn serve_one(stream: TcpStream, app: Arc<OnceLock<App>>, mut stop: watch::
         return;
     }
     let service = service_fn(|request| {
-        let app = app.clone();
+        let (app, is_crowded) = (app.clone(), is_crowded.clone());
         async move {
-            Ok::<_, Infallible>(match app.get() {
+            let mut response = match app.get() {
                 Some(app) => answer(app, request).await,
                 None if request.uri().path() == "/healthz" => text("waiting for the data file\n"),
                 None => {
                     let reason = "the data file is not open; another process may have it, and then has to end first";
                     failure(StatusCode::SERVICE_UNAVAILABLE, "not_ready", reason)
                 }
-            })
+            };
+            // Announcing the close in a response cannot race with the client's next request, as closing an idle connection can.
+            if is_crowded() {
+                let close = HeaderValue::from_static("close");
+                response.headers_mut().insert(CONNECTION, close);
+            }
+            Ok::<_, Infallible>(response)
         }
     });
     let mut builder = http1::Builder::new();
@@ -130,5 +145,25 @@ mod tests {
         assert_eq!(ask(&mut next).await, "HTTP/1.1 200");
         let mut rest = Vec::new();
         first.read_to_end(&mut rest).await.unwrap(); // the first one has ended
+    }
+
+    #[tokio::test]
+    async fn idle_connections_do_not_lock_out_new_clients() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        let (_running, stop) = watch::channel(false);
+        tokio::spawn(serve(listener, Arc::default(), stop, 16, SILENCE));
+        let mut idle = Vec::new();
+        for _ in 0..32 {
+            let mut client = TcpStream::connect(address).await.unwrap();
+            let answer = tokio::time::timeout(SILENCE / 4, ask(&mut client)).await;
+            assert_eq!(answer.expect("the client was accepted"), "HTTP/1.1 200");
+            idle.push(client);
+        }
+        // A connection that was accepted before the limit was near is kept alive.
+        let mut rest = [0; 512];
+        let length = idle[0].read(&mut rest).await.unwrap();
+        assert!(!String::from_utf8_lossy(&rest[..length]).contains("connection: close"));
+        assert_eq!(ask(&mut idle[0]).await, "HTTP/1.1 200");
     }
 }
