@@ -1,6 +1,6 @@
 import { type Browser, chromium } from "playwright-core";
 import { summarySchema } from "../schema/summary.ts";
-import { execute, orreryOnce } from "../test/support/cli.ts";
+import { execute, orrery } from "../test/support/cli.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
 
@@ -44,9 +44,9 @@ try {
     (isWatched ? watched : unwatched).push(await run(isWatched ? browser : undefined));
   }
   const sides = [unwatched.join(), watched.join()];
-  const { stdout, stderr } = await orreryOnce(["compare", ...sides, "--leave-out-invalid"]);
+  const { stdout, stderr } = await orrery(["compare", ...sides, "--leave-out-invalid"]);
   console.log(stdout || stderr);
 } finally {
   await browser.close();
-  console.error((await orreryOnce(["destroy", ...experiment.slice(0, 1)])).stderr);
+  console.error((await orrery(["destroy", ...experiment.slice(0, 1)])).stderr);
 }

@@ -1,127 +1,210 @@
-/** A part of the tests that can be run alone: `npm run test:all -- ceramic`. */
+import type { Level } from "./support/level.ts";
+
+/** A group of test files that runs in one vitest process: `npm run test:all -- ceramic`. */
 export interface Suite {
-  /** Test files, as patterns. A file belongs to one suite. */
+  /** The lowest level that runs the suite. Each level includes the levels below it. */
+  readonly level: Level;
+  /** Glob patterns of the test files. A file belongs to exactly one suite. */
   readonly include: readonly string[];
-  /** Needs the shared cluster, a browser, or both; see test/support/*-setup.ts. */
+  /** The suite needs the shared cluster, a browser, or both; see test/support/*-setup.ts. */
   readonly setup?: readonly ("cluster" | "browser")[];
-  /** Files that run at a time; one where none is given. For tests that mostly wait and share nothing but the cluster. */
-  readonly sideBySide?: number;
-  /** Its networks take half of the local cluster, and most of the time: one of these runs from the start on. */
-  readonly isLarge?: true;
-  /** Breaks the shared cluster, or measures what a network can stand: it runs alone, after the others. */
-  readonly isAlone?: true;
-  /** Folders whose change makes this suite run early; the others count for none. */
+  /** Number of files that run concurrently; default 1. Only for tests that mostly wait and judge no run. */
+  readonly concurrency?: number;
+  /** The suite runs a short slice with a daily seed, and its full length with `--full-length`. */
+  readonly isEndurance?: true;
+  /** Folders and files for whose changes `npm run test:changed` runs the suite. */
   readonly covers: readonly string[];
 }
 
 const e2e = (...names: string[]): string[] => names.map((name) => `test/e2e/${name}.test.ts`);
 const integration = (...names: string[]): string[] => names.map((name) => `test/integration/${name}.test.ts`);
+/** The folders of a system. */
+const system = (name: string): string[] => [`components/${name}`, `workloads/${name}`, `schema/systems/${name}*`];
 
-/**
- * All tests by suite, in the order in which `npm run test:all` takes suites that changed equally long ago. `npm test`
- * runs the first two, which compile nothing beyond what `npm start` has built.
- */
+/** All suites, in the order in which they run. */
 export const suites = {
-  /** Pure parts, components against mocks, programs over loopback, golden graphs. */
-  unit: { include: ["test/unit/**/*.test.ts", "test/golden/**/*.test.ts"], covers: ["schema", "analysis", "stacks"] },
-  /** One whole run on the real cluster. */
+  /** Pure functions, components against mocks, programs over loopback, golden graphs. */
+  unit: {
+    level: "quick",
+    include: ["test/unit/**/*.test.ts", "test/golden/**/*.test.ts"],
+    covers: ["schema", "analysis", "ci", "eks", "kind", "minikube", "scripts", "examples", "docs", "**/*.md"],
+  },
+  /** One complete run on the cluster. It compiles nothing that `npm start` has not built. */
   first: {
+    level: "quick",
     include: e2e("kv"),
     setup: ["cluster"],
-    covers: ["components/kv", "workloads", "cli"],
+    covers: [
+      ...system("kv"),
+      ...["nodes/kv", "nodes/shared", "workloads/core", "workloads/conductor", "workloads/*.ts", "components/*.ts"],
+      ...["components/kubernetes", "components/workload", "stacks", "cli", "local", "analysis/checks"],
+    ],
   },
-  /** Examples changed at random: no reader may crash, hang or fill the memory. */
-  nonsense: {
-    include: ["test/nonsense/*.test.ts"],
-    covers: ["schema", "analysis/results", "nodes", "workloads/conductor"],
-  },
-  /** Searches for faults in networks that are known to break: ten minutes each. */
-  search: { include: e2e("break"), setup: ["cluster"], isAlone: true, covers: ["analysis/break", "schema/study"] },
-  /** SIGKILL to every part in turn, at 100 moments of runs. */
-  crashes: {
-    include: e2e("crashes"),
-    setup: ["cluster"],
-    isAlone: true,
-    covers: ["local/cluster", "cli/stack", "cli/runs"],
-  },
-  /** Half an hour of load and faults. */
-  long: { include: e2e("long"), setup: ["cluster"], isAlone: true, covers: ["local/cluster", "nodes/fault-agent"] },
-  kv: {
-    include: e2e("kv-members", "kv-demos", "ui"),
-    setup: ["cluster", "browser"],
-    covers: ["components/kv", "workloads/kv", "cli/kv", "cli/ui"],
-  },
-  deployments: {
-    include: e2e("mishaps", "context", "stored-data", "releases", "upgrade"),
-    setup: ["cluster"],
-    covers: ["components/kubernetes", "cli", "targets"],
-  },
-  package: {
-    include: e2e("package"),
-    setup: ["cluster"],
-    covers: ["library", "examples/own-program", "examples/own-system", "package.json", "tsconfig.package.json"],
-  },
-  links: {
+
+  /** Every kind of link fault in one run, and every kind of member fault in another. */
+  faults: {
+    level: "ci",
     include: e2e("links", "member-faults"),
     setup: ["cluster"],
-    covers: ["workloads/conductor", "nodes/fault-agent"],
+    covers: ["workloads/conductor", "components/workload", "nodes/fault-agent", "analysis/checks", "schema/*fault*.ts"],
   },
-  plugin: {
-    include: integration("plugin/*", "crd"),
+  upgrade: {
+    level: "ci",
+    include: e2e("upgrade"),
     setup: ["cluster"],
-    sideBySide: 3,
-    covers: ["toolchain"],
+    covers: ["workloads/conductor/faults/upgrade.ts", "schema/upgrades.ts", "components/kv", "components/systems.ts"],
   },
-  native: {
-    include: integration("native", "mesh", "network-faults", "porcupine"),
-    covers: [
-      "analysis/history",
-      "nodes/kv",
-      "nodes/mesh",
-      "nodes/fault-agent",
-      "toolchain/cmd",
-      "nodes/quorum",
-      "nodes/dht",
-    ],
-  },
-  cluster: { include: integration("local/*"), setup: ["cluster"], covers: ["local/cluster", "toolchain"] },
-  quorum: {
-    include: [
-      ...e2e("quorum", "quorum-kinds", "racecourse"),
-      ...integration("quorum", "quorum-{agent,members}", "released-chain"),
-    ],
-    setup: ["cluster", "browser"],
-    isLarge: true,
-    covers: ["components/quorum", "workloads/quorum", "nodes/quorum", "nodes/ptm", "nodes/racecourse"],
-  },
-  custom: { include: e2e("custom"), setup: ["cluster"], covers: ["components/custom", "workloads/custom"] },
-  ceramic: {
-    include: [...e2e("ceramic", "ceramic-anchors"), ...integration("released-documents")],
+  custom: {
+    level: "ci",
+    include: e2e("custom"),
     setup: ["cluster"],
-    isLarge: true,
-    covers: ["components/ceramic", "workloads/ceramic", "nodes/ceramic", "nodes/cas"],
+    covers: [...system("custom"), "examples/custom*", "examples/connectors", "workloads/core", "analysis/history"],
   },
+  mesh: { level: "ci", include: e2e("mesh"), setup: ["cluster"], covers: [...system("mesh"), "nodes/mesh"] },
   dht: {
-    include: [...e2e("dht"), ...integration("dht-members")],
+    level: "ci",
+    include: e2e("dht"),
     setup: ["cluster"],
-    covers: ["components/dht", "workloads/dht", "nodes/dht", "nodes/dht-js"],
+    covers: [...system("dht"), "nodes/dht", "nodes/dht-js", "images/dht-js", "images/postgres"],
   },
-  mesh: {
-    include: e2e("mesh"),
+  quorum: { level: "ci", include: e2e("quorum"), setup: ["cluster"], covers: [...system("quorum"), "nodes/quorum"] },
+  ceramic: {
+    level: "ci",
+    include: e2e("ceramic"),
     setup: ["cluster"],
-    covers: ["components/mesh", "workloads/mesh", "nodes/mesh"],
+    covers: [...system("ceramic"), "nodes/ceramic", "images/ceramic", "toolchain/kubo"],
   },
-  observability: { include: e2e("observability"), setup: ["cluster"], covers: ["components/observability"] },
-  images: { include: integration("images", "kube-score"), setup: ["cluster"], covers: ["images"] },
+  /** Stacks and volumes that released versions stored. */
+  releases: {
+    level: "ci",
+    include: [...e2e("releases"), ...integration("released-chain", "released-documents")],
+    setup: ["cluster"],
+    covers: [
+      ...["test/releases", "components/kubernetes", "components/kv", "nodes/kv/src/store", "cli/stack", "stacks"],
+      ...["nodes/quorum/go.mod", "images/ceramic", "toolchain/kubo"],
+    ],
+  },
+  /** The package as users install it. */
+  package: {
+    level: "ci",
+    include: e2e("package"),
+    setup: ["cluster"],
+    covers: ["library", "examples/own-program", "examples/own-system", "scripts/prepare.js", "tsconfig.package.json"],
+  },
   browser: {
+    level: "ci",
     include: ["test/browser/*.test.ts"],
     setup: ["browser"],
     covers: ["analysis/report", "cli/ui", "nodes/racecourse"],
   },
+  /** Tests and linters of the Rust and Go code, and the linter of the workflows. */
+  native: {
+    level: "ci",
+    include: integration("native", "native-lint"),
+    covers: [
+      ...["nodes/kv", "nodes/mesh", "nodes/fault-agent", "nodes/quorum", "nodes/dht", "toolchain/cmd", "test/tools"],
+      ...["**/*.{rs,go}", ".github"],
+    ],
+  },
+
+  /** Node programs and checkers as local processes, against other implementations. */
+  interop: {
+    level: "all",
+    include: integration("mesh", "dht-members", "network-faults", "porcupine"),
+    covers: ["analysis/history", "nodes/mesh", "nodes/dht", "nodes/dht-js", "workloads/conductor/network"],
+  },
+  kv: {
+    level: "all",
+    include: e2e("kv-members", "kv-demos", "ui"),
+    setup: ["cluster", "browser"],
+    covers: [...system("kv"), "nodes/kv", "cli/kv", "cli/ui", "docs/kv.md"],
+  },
+  deployments: {
+    level: "all",
+    include: e2e("mishaps", "context", "stored-data"),
+    setup: ["cluster"],
+    covers: ["components/kubernetes", "cli/deployment", "cli/stack", "cli/runs", "stacks", "targets"],
+  },
+  "quorum-variants": {
+    level: "all",
+    include: e2e("quorum-kinds", "racecourse"),
+    setup: ["cluster", "browser"],
+    covers: [...system("quorum"), "nodes/quorum", "nodes/ptm", "nodes/racecourse", "examples/quorum.yaml"],
+  },
+  /** Nodes that join, leave and restart. These tests wait for blocks and judge no run. */
+  "quorum-nodes": {
+    level: "all",
+    include: [...e2e("quorum-changes"), ...integration("quorum{,-agent,-members}")],
+    setup: ["cluster"],
+    concurrency: 3,
+    covers: [...system("quorum"), "nodes/quorum", "nodes/ptm"],
+  },
+  anchors: {
+    level: "all",
+    include: e2e("ceramic-anchors"),
+    setup: ["cluster"],
+    covers: ["components/ceramic", "nodes/cas", "images/ganache"],
+  },
+  observability: {
+    level: "all",
+    include: e2e("observability"),
+    setup: ["cluster"],
+    covers: ["components/observability", "workloads/core/telemetry", "toolchain/{jaeger,otel-collector}"],
+  },
+  images: { level: "all", include: integration("images", "kube-score"), setup: ["cluster"], covers: ["images"] },
+  plugin: {
+    level: "all",
+    include: integration("plugin/*", "crd"),
+    setup: ["cluster"],
+    concurrency: 3,
+    covers: ["toolchain", "schema/keramik"],
+  },
+  cluster: {
+    level: "all",
+    include: integration("local/*"),
+    setup: ["cluster"],
+    concurrency: 2,
+    covers: ["local", "toolchain"],
+  },
+
+  /** Fuzzing: no reader may crash, hang or exhaust memory on malformed input. */
+  nonsense: {
+    level: "all",
+    isEndurance: true,
+    include: ["test/nonsense/*.test.ts"],
+    covers: ["schema/load.ts", "schema/keramik", "analysis/results", "nodes/{kv,mesh,ptm,cas,shared}"],
+  },
+  /** Fault searches in networks with known defects. */
+  search: {
+    level: "all",
+    isEndurance: true,
+    include: e2e("break"),
+    setup: ["cluster"],
+    covers: ["analysis/break", "analysis/study", "schema/study"],
+  },
+  /** Continuous load and faults, to find resource leaks. */
+  long: {
+    level: "all",
+    isEndurance: true,
+    include: e2e("long"),
+    setup: ["cluster"],
+    covers: ["local/cluster", "nodes/fault-agent"],
+  },
+  /** SIGKILL to each component in turn. It runs last because it also kills the shared cluster's control plane. */
+  crashes: {
+    level: "all",
+    isEndurance: true,
+    include: e2e("crashes"),
+    setup: ["cluster"],
+    covers: ["local/cluster", "cli/stack", "cli/runs"],
+  },
 } as const satisfies Readonly<Record<string, Suite>>;
 
-/** Name of a suite; its vitest project is called the same. */
+/** Name of a suite and of its vitest project. */
 export type SuiteName = keyof typeof suites;
 
-/** Names of all suites, in the table's order. */
+/** Names of all suites, in the order in which they run. */
 export const suiteNames = Object.keys(suites) as SuiteName[];
+
+/** Returns a suite with its optional fields in the type. */
+export const suiteOf = (name: SuiteName): Suite => suites[name];

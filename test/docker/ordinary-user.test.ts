@@ -8,6 +8,8 @@ import { lineProgress } from "../../toolchain/progress.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
 import { kindNodeImage } from "../../toolchain/versions.ts";
 import { type CommandOutcome, execute } from "../support/cli.ts";
+import { parseRun } from "../support/run-experiment.ts";
+import { expectVerdict, measure } from "../support/verdict.ts";
 import { makeCompilerImages } from "./compiler-images.ts";
 import { type DockerEngine, dockerEngine } from "./engine.ts";
 import { makeNodeImage, nodeImage } from "./node-image.ts";
@@ -50,17 +52,18 @@ describe("a user with Node.js and Docker", () => {
   });
 
   test("npm start makes a cluster with kind and passes", async () => {
-    const started = await asUser("npm", "start");
+    const started = await measure(async () => parseRun(await asUser("npm", "--silent", "start", "--", "--json")));
     expect(started.stderr).toContain("kind on your Docker");
-    expect([0, 2], started.stderr).toContain(started.code); // a loaded machine may make it invalid
+    expectVerdict(started, "pass");
   });
 
   test("another run takes the cluster and the images that are there, and nothing is left in the end", async () => {
-    const again = await asUser("node", "cli/orrery.js", "run", "examples/kv.yaml", "--target", "kind", "--destroy");
-    expect([0, 2], again.stderr).toContain(again.code);
+    const args = ["cli/orrery.js", "run", "examples/kv.yaml", "--target", "kind", "--destroy", "--json"];
+    const again = await measure(async () => parseRun(await asUser("node", ...args)));
     expect(again.stderr).not.toContain("build image");
     expect(await asUser("node", "cli/orrery.js", "kind", "down")).toMatchObject({ code: 0 });
     expect(await asUser("docker", "ps", "--all", "--quiet")).toMatchObject({ code: 0, stdout: "" });
+    expectVerdict(again, "pass");
   });
 });
 

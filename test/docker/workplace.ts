@@ -4,13 +4,14 @@ import { join, resolve } from "node:path";
 import { expect } from "vitest";
 import { imagesOf } from "../../components/images.ts";
 import { loadExperiment } from "../../schema/load.ts";
-import { summarySchema } from "../../schema/summary.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { lineProgress } from "../../toolchain/progress.ts";
 import { kubernetesPlugin } from "../../toolchain/pulumi.ts";
 import { pulumiTools, resolveTools, type Tools } from "../../toolchain/toolchain.ts";
 import { kindNodeImage, type ToolName } from "../../toolchain/versions.ts";
 import { type CommandOutcome, execute, orrery } from "../support/cli.ts";
+import { parseRun } from "../support/run-experiment.ts";
+import { expectVerdict, measure } from "../support/verdict.ts";
 import { type DockerEngine, dockerEngine } from "./engine.ts";
 import { makeNodeImage, nodeImage } from "./node-image.ts";
 
@@ -93,9 +94,10 @@ export async function expectKilledLeader(
   target: string,
   options: readonly string[],
 ): Promise<void> {
-  const outcome = await inside(["run", file, ...options, "--results", join(folder, "results"), "--json"]);
-  expect([0, 2], outcome.stderr).toContain(outcome.code); // a loaded machine may make it invalid
-  const summary = summarySchema.parse(JSON.parse(outcome.stdout));
+  const args = ["run", file, ...options, "--results", join(folder, "results"), "--json"];
+  const run = await measure(async () => parseRun(await inside(args)));
+  expectVerdict(run, "pass");
+  const { summary } = run;
   expect(summary.environment).toMatchObject({ target });
   expect(summary.durability).toMatchObject({ lost: 0 });
   expect(summary.faults).toMatchObject([{ kind: "kill", applied: true, members: [{ crashed: true }] }]);

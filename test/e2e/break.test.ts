@@ -2,11 +2,12 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
-import { parseExperiment } from "../../schema/load.ts";
+import { loadExperiment, parseExperiment } from "../../schema/load.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
-import { execute } from "../support/cli.ts";
+import { execute, orrery } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { checkoutWithForgetfulStore } from "../support/forgetful-kv.ts";
+import { enduranceSeed, isFullLength } from "../support/level.ts";
 
 /** Known faults of networks; nothing tells the search where to look. */
 const known: readonly (readonly [what: string, example: string, finding: string])[] = [
@@ -27,7 +28,22 @@ describe.skipIf(!cluster.available)("a search for faults", () => {
     if (folder !== undefined && !hasFailed) await rm(folder, { recursive: true, force: true });
   });
 
-  test.each(known)(
+  test("finds the data that a service loses within a minute, and writes the experiment that shows it", async () => {
+    const file = join(folder, "break.yaml");
+    const experiment = resolve("examples/custom-script.yaml");
+    await writeFile(file, `schema: orrery/study/v1\nexperiment: ${experiment}\nbreak: {with: [kill], for: 1m}\n`);
+    const values = [`name=break-${process.pid}`, "network.cpu=150m", `seed=${enduranceSeed}`];
+    const found = join(folder, "found");
+    const flags = ["--results", folder, "--found", found, "--destroy", "--json"];
+    const args = ["study", file, ...flags, ...values.flatMap((value) => ["--set", value])];
+    const outcome = await orrery(args, cluster.environment());
+    expect(outcome.code, outcome.stderr).toBe(1);
+    expect(outcome.stdout).toContain("different-data");
+    const { faults } = (await loadExperiment(join(found, "different-data.yaml"))).experiment;
+    expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(["kill"]));
+  });
+
+  test.each(isFullLength ? known : [])(
     "finds %s within ten minutes, and hands back an experiment with two faults at most that shows them in 8 of 10 runs",
     { timeout: hourMs },
     async (what, example, finding) => {

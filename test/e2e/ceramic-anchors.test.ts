@@ -1,16 +1,16 @@
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CoreV1Api, type KubeConfig } from "@kubernetes/client-node";
 import { CID } from "multiformats/cid";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
 import { streamId } from "../../workloads/ceramic/streams.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { askPod } from "../support/pod-proxy.ts";
-import { expectPass } from "../support/verdict.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** A Ceramic network with a chain and an anchor service of its own: what is written becomes anchored, and stays so. */
 const name = `e2e-ca-${process.pid}`;
@@ -52,7 +52,7 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
   let file: string;
   let env: NodeJS.ProcessEnv;
   let config: KubeConfig;
-  let summary: Summary;
+  let run: Run;
   /** A document, and the commit that it began with. */
   let document: { readonly id: string; readonly genesis: string };
 
@@ -80,12 +80,9 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
     const results = join(folder, "results");
     await writeFile(file, experiment);
     config = cluster.config();
-    const outcome = await orrery(["run", file, "--results", results, "--json"], env);
-    expect(outcome.stderr).not.toMatch(/orrery: /);
-    summary = summarySchema.parse(JSON.parse(outcome.stdout));
-    const [run = ""] = await readdir(join(results, name));
+    run = await runExperiment([file, "--results", results], env);
     const query = "SELECT DISTINCT event FROM replication ORDER BY event LIMIT 1";
-    const rows = await orrery(["sql", `${name}/${run}`, query, "--results", results, "--json"], env);
+    const rows = await orrery(["sql", `${name}/${run.summary.run}`, query, "--results", results, "--json"], env);
     const [first] = eventsSchema.parse(JSON.parse(rows.stdout));
     const { state } = await peer(0, `api/v0/streams/${first?.event}`);
     const genesis = state.log[0]?.cid ?? "";
@@ -99,8 +96,8 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
   });
 
   test("every document of a run is anchored where it was made", () => {
-    expectPass(summary);
-    expect(summary.metrics).toMatchObject({ bad_anchors: 0, anchored_ratio: 1 });
+    expectVerdict(run, "pass");
+    expect(run.summary.metrics).toMatchObject({ bad_anchors: 0, anchored_ratio: 1 });
   });
 
   test("the peer that did not make a document has checked its anchor too", async () => {

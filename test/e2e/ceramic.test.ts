@@ -1,15 +1,17 @@
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
+import type { Summary } from "../../schema/summary.ts";
 import { ceramicScenarios } from "../../schema/systems/ceramic-workload.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { describeExtended } from "../support/extended.ts";
 import { askPod } from "../support/pod-proxy.ts";
-import { expectPass } from "../support/verdict.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** A real Ceramic network on a real cluster: a run, a peer that goes and returns, a peer more and one less. */
 const name = `e2e-c-${process.pid}`;
@@ -87,8 +89,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
   let folder: string;
   let file: string;
   let env: NodeJS.ProcessEnv;
-  let summary: Summary;
-  let run: string;
+  let first: Run;
   /** Commits that drivers got an answer for, as ids under which a peer gives the stream's content at that commit. */
   let commits: readonly string[];
   const namespace = `orrery-${name}`;
@@ -97,11 +98,15 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
     const config = cluster.config();
     return config.makeApiClient(CoreV1Api);
   };
-  const runOf = async (text: string): Promise<Summary> => {
+  const runOf = async (text: string): Promise<Run> => {
     await writeFile(file, text);
-    const outcome = await orrery(["run", file, "--results", join(folder, "results"), "--json"], env);
-    expect(outcome.stderr).not.toMatch(/orrery: /);
-    return summarySchema.parse(JSON.parse(outcome.stdout));
+    return await runExperiment([file, "--results", join(folder, "results")], env);
+  };
+  /** Runs an experiment, asserts that it passes, and returns its summary. */
+  const passing = async (text: string): Promise<Summary> => {
+    const run = await runOf(text);
+    expectVerdict(run, "pass");
+    return run.summary;
   };
   const up = async (replicas: number) => {
     await writeFile(file, experiment(replicas));
@@ -139,10 +144,12 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
     env = cluster.environment();
     folder = await mkdtemp(join(tmpdir(), "orrery-e2e-"));
     file = join(folder, "experiment.yaml");
-    summary = await runOf(experiment(2, replicated));
-    [run = ""] = await readdir(join(folder, "results", name));
+    first = await runOf(experiment(2, replicated));
     const query = "SELECT DISTINCT event FROM replication ORDER BY event";
-    const rows = await orrery(["sql", `${name}/${run}`, query, "--results", join(folder, "results"), "--json"], env);
+    const rows = await orrery(
+      ["sql", `${name}/${first.summary.run}`, query, "--results", join(folder, "results"), "--json"],
+      env,
+    );
     commits = z
       .array(z.object({ event: z.string() }))
       .parse(JSON.parse(rows.stdout))
@@ -157,7 +164,8 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
   });
 
   test("the first run is valid: every write is kept by its peer and shows at the other one", () => {
-    expectPass(summary);
+    expectVerdict(first, "pass");
+    const { summary } = first;
     expect(summary.replication).toMatchObject({ persisted_ratio: 1, replicated_ratio: 1, unknown: 0 });
     expect(summary.replication?.events).toBeGreaterThan(0);
   });
@@ -173,90 +181,90 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
     expect(chains).toMatchObject({ supportedChains: [expect.stringContaining("inmemory")] });
   });
 
-  test("a slowed peer has little CPU in the container it had, and gets back what it had", async () => {
-    const limits = async () => {
-      const { status: pod } = await api().readNamespacedPod({ name: `${group}-1`, namespace });
-      return pod?.containerStatuses?.map(({ resources, restartCount }) => [resources?.limits, restartCount]);
-    };
-    const before = await limits();
-    const workload = { ...usual, phases: { ...usual.phases, measure: "25s" } };
-    const { faults } = await runOf(experiment(2, slowed, workload));
-    expect(faults).toMatchObject([
-      { kind: "slow", applied: true, cpu: 0.1, members: [{ pod: `${group}-1`, cpu: [{ container: "ceramic" }] }] },
-    ]);
-    expect(faults[0]?.observations[0]?.what).toBe(`${group}-1 has these CPU limits: ceramic 0.1`);
-    expect(await limits()).toEqual(before);
-  });
+  describeExtended("scenarios and faults on the deployed network", () => {
+    test("a slowed peer has little CPU in the container it had, and gets back what it had", async () => {
+      const limits = async () => {
+        const { status: pod } = await api().readNamespacedPod({ name: `${group}-1`, namespace });
+        return pod?.containerStatuses?.map(({ resources, restartCount }) => [resources?.limits, restartCount]);
+      };
+      const before = await limits();
+      const workload = { ...usual, phases: { ...usual.phases, measure: "25s" } };
+      const { faults } = await passing(experiment(2, slowed, workload));
+      expect(faults).toMatchObject([
+        { kind: "slow", applied: true, cpu: 0.1, members: [{ pod: `${group}-1`, cpu: [{ container: "ceramic" }] }] },
+      ]);
+      expect(faults[0]?.observations[0]?.what).toBe(`${group}-1 has these CPU limits: ceramic 0.1`);
+      expect(await limits()).toEqual(before);
+    });
 
-  test.each(scenarios)("%s is a valid run on the network that is there", async (scenario) => {
-    const before = await podIds();
-    const found = await runOf(experiment(2, replicated, windowOf(scenario)));
-    expectPass(found);
-    expect(found.replication).toMatchObject({ persisted_ratio: 1, replicated_ratio: 1, unknown: 0 });
-    expect(found.replication?.events).toBeGreaterThan(0);
-    expect(Object.keys(found.operations)).toEqual(Object.keys(ceramicScenarios[scenario].operations));
-    expect(Object.values(found.operations).map(({ errors }) => errors)).toEqual(
-      Object.keys(found.operations).map(() => 0),
-    );
-    if (scenario === "ceramic-new-streams-benchmark") {
-      // All are made at the first peer; what the other one gained came by replication.
-      expect(found.metrics.member_rate).toBeGreaterThan(0);
-      expect(found.nodes?.map(({ accepted }) => accepted > 0)).toEqual([true, false]);
-    }
-    expect(await podIds()).toEqual(before);
-  });
+    test.each(scenarios)("%s is a valid run on the network that is there", async (scenario) => {
+      const before = await podIds();
+      const found = await passing(experiment(2, replicated, windowOf(scenario)));
+      expect(found.replication).toMatchObject({ persisted_ratio: 1, replicated_ratio: 1, unknown: 0 });
+      expect(found.replication?.events).toBeGreaterThan(0);
+      expect(Object.keys(found.operations)).toEqual(Object.keys(ceramicScenarios[scenario].operations));
+      expect(Object.values(found.operations).map(({ errors }) => errors)).toEqual(
+        Object.keys(found.operations).map(() => 0),
+      );
+      if (scenario === "ceramic-new-streams-benchmark") {
+        // All are made at the first peer; what the other one gained came by replication.
+        expect(found.metrics.member_rate).toBeGreaterThan(0);
+        expect(found.nodes?.map(({ accepted }) => accepted > 0)).toEqual([true, false]);
+      }
+      expect(await podIds()).toEqual(before);
+    });
 
-  test("ipfs-rpc is a valid run: blocks come over, and those that were stored stay", async () => {
-    const found = await runOf(experiment(2, "", windowOf("ipfs-rpc")));
-    expectPass(found);
-    expect(Object.values(found.operations).map(({ errors }) => errors)).toEqual([0, 0]);
-    expect(found.durability).toMatchObject({ lost: 0, keys_unread: 0 });
-  });
+    test("ipfs-rpc is a valid run: blocks come over, and those that were stored stay", async () => {
+      const found = await passing(experiment(2, "", windowOf("ipfs-rpc")));
+      expect(Object.values(found.operations).map(({ errors }) => errors)).toEqual([0, 0]);
+      expect(found.durability).toMatchObject({ lost: 0, keys_unread: 0 });
+    });
 
-  test("a peer that lost all its connections is connected again by itself", async () => {
-    const config = cluster.config();
-    const kubo = (path: string) => askPod(config, { namespace, pod: `${group}-1`, port: 5101 }, `api/v0/${path}`, {});
-    const peers = async (): Promise<string[]> => {
-      const { Peers } = peersSchema.parse(await kubo("swarm/peers"));
-      return [...new Set((Peers ?? []).map(({ Peer }) => Peer))];
-    };
-    const before = await peers();
-    expect(before).toHaveLength(1);
-    const answer = await kubo(`swarm/disconnect?arg=${encodeURIComponent(`/p2p/${before[0]}`)}`);
-    expect(JSON.stringify(answer)).toContain("success");
-    await expect.poll(peers, patience).toEqual(before);
-  });
+    test("a peer that lost all its connections is connected again by itself", async () => {
+      const config = cluster.config();
+      const kubo = (path: string) => askPod(config, { namespace, pod: `${group}-1`, port: 5101 }, `api/v0/${path}`, {});
+      const peers = async (): Promise<string[]> => {
+        const { Peers } = peersSchema.parse(await kubo("swarm/peers"));
+        return [...new Set((Peers ?? []).map(({ Peer }) => Peer))];
+      };
+      const before = await peers();
+      expect(before).toHaveLength(1);
+      const answer = await kubo(`swarm/disconnect?arg=${encodeURIComponent(`/p2p/${before[0]}`)}`);
+      expect(JSON.stringify(answer)).toContain("success");
+      await expect.poll(peers, patience).toEqual(before);
+    });
 
-  test("a peer that crashes in a run returns as who it was, with its data, and is connected again", async () => {
-    const before = await status();
-    expect(commits.length).toBeGreaterThan(3);
-    const written = await contents(1);
-    expect(new Set(written.map((one) => JSON.stringify(one))).size).toBe(commits.length);
-    const { faults } = await runOf(experiment(2, killed));
-    expect(faults).toMatchObject([{ kind: "kill", applied: true, members: [{ pod: `${group}-1`, crashed: true }] }]);
-    await expect
-      .poll(async () => {
-        const member = (await status()).members[1];
-        return member?.ready === true && member.connections === 1;
-      }, patience)
-      .toBe(true);
-    expect((await status()).members[1]?.attributes).toEqual(before.members[1]?.attributes);
-    expect(await contents(1)).toEqual(written);
-  });
+    test("a peer that crashes in a run returns as who it was, with its data, and is connected again", async () => {
+      const before = await status();
+      expect(commits.length).toBeGreaterThan(3);
+      const written = await contents(1);
+      expect(new Set(written.map((one) => JSON.stringify(one))).size).toBe(commits.length);
+      const { faults } = await passing(experiment(2, killed));
+      expect(faults).toMatchObject([{ kind: "kill", applied: true, members: [{ pod: `${group}-1`, crashed: true }] }]);
+      await expect
+        .poll(async () => {
+          const member = (await status()).members[1];
+          return member?.ready === true && member.connections === 1;
+        }, patience)
+        .toBe(true);
+      expect((await status()).members[1]?.attributes).toEqual(before.members[1]?.attributes);
+      expect(await contents(1)).toEqual(written);
+    });
 
-  test("2 -> 3 -> 2 peers lose no stream: the new one gets it, the old ones keep it", async () => {
-    await up(3);
-    const { ready, members } = await status();
-    expect(ready).toBe(3);
-    expect(members.every(({ connections }) => (connections ?? 0) >= 1)).toBe(true);
-    const written = await contents(0);
-    expect(await contents(2)).toEqual(written);
-    await up(2);
-    expect((await status()).members.map(({ pod, ready: is }) => [pod, is])).toEqual([
-      [`${group}-0`, true],
-      [`${group}-1`, true],
-    ]);
-    for (const ordinal of [0, 1]) expect(await contents(ordinal)).toEqual(written);
+    test("2 -> 3 -> 2 peers lose no stream: the new one gets it, the old ones keep it", async () => {
+      await up(3);
+      const { ready, members } = await status();
+      expect(ready).toBe(3);
+      expect(members.every(({ connections }) => (connections ?? 0) >= 1)).toBe(true);
+      const written = await contents(0);
+      expect(await contents(2)).toEqual(written);
+      await up(2);
+      expect((await status()).members.map(({ pod, ready: is }) => [pod, is])).toEqual([
+        [`${group}-0`, true],
+        [`${group}-1`, true],
+      ]);
+      for (const ordinal of [0, 1]) expect(await contents(ordinal)).toEqual(written);
+    });
   });
 
   test("a second preview shows no change, and destroy leaves nothing", async () => {

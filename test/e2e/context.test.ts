@@ -10,7 +10,7 @@ import { isImageName } from "../../images/table.ts";
 import { ClusterApi } from "../../local/cluster/api.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { execute, orrery, orreryOnce, removeStack } from "../support/cli.ts";
+import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 
 /** The path of any existing cluster, on the real local one under another name: nothing may lead it back to "local". */
@@ -112,7 +112,7 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
   };
 
   test("what does not fit is refused before anything is made, with the reason", async () => {
-    const outcome = await orreryOnce(["up", await written('"64"'), "--context", context, ...images], env);
+    const outcome = await orrery(["up", await written('"64"'), "--context", context, ...images], env);
     expect(outcome.stderr).toMatch(/does not fit into the cluster of context "other-name".*room: .*StatefulSet kv/s);
     expect(outcome.code).toBe(3);
     expect(await namespaces()).not.toContain(`orrery-${name}`);

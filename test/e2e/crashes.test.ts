@@ -14,11 +14,12 @@ import { seededRandom } from "../../workloads/core/random.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { clusterProcesses } from "../support/cluster-processes.ts";
+import { enduranceSeed, isFullLength } from "../support/level.ts";
 import { podProcesses } from "../support/pod-processes.ts";
 
 /** Whatever is killed at whatever moment: no result is wrong, no data is lost, and the next command goes through. */
-const moments = Number(process.env.CRASHES ?? 100);
-const seed = Number(process.env.CRASH_SEED ?? 1);
+const moments = Number(process.env.CRASHES ?? (isFullLength ? 100 : 8));
+const seed = Number(process.env.CRASH_SEED ?? enduranceSeed);
 const victims = [
   "the command",
   "pulumi",

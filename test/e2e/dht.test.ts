@@ -4,11 +4,14 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
+import type { Summary } from "../../schema/summary.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { describeExtended } from "../support/extended.ts";
+import { parseRun, type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict, measure } from "../support/verdict.ts";
 
-/** Three fleets and two implementations in one network; a member is killed and the database's pod is replaced while records are looked up. */
+/** Three fleets and two implementations in one network; a member is killed while records are looked up. */
 const name = `e2e-dht-${process.pid}`;
 const experiment = `schema: orrery/v1
 name: ${name}
@@ -21,10 +24,10 @@ network:
 workload:
   operations: {provide: 1, find: 1}
   arrival: {users: 1, thinkTime: 100ms}
-  phases: {warmup: 2s, measure: 40s}
+  phases: {warmup: 2s, measure: 30s}
   parameters: {settle: 300ms}
 faults:
-  - {at: 15s, kind: kill, target: {ordinals: [1]}}
+  - {at: 8s, kind: kill, target: {ordinals: [1]}}
 objectives:
   - {metric: found_ratio, min: 0.9}
   - {metric: success_ratio, min: 0.9}
@@ -33,6 +36,7 @@ objectives:
 describe.skipIf(!cluster.available)("a DHT network", () => {
   let folder: string;
   let env: NodeJS.ProcessEnv;
+  let run: Run;
   let summary: Summary;
   const file = () => join(folder, "experiment.yaml");
   const rows = async (query: string): Promise<Record<string, unknown>[]> => {
@@ -42,16 +46,31 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
     return JSON.parse(outcome.stdout);
   };
 
+  /** Asserts that the database has a row for every answered operation of the latest run. */
+  async function expectAllMeasurements(): Promise<void> {
+    const answered = "outcome IN ('ok', 'not_found', 'error')";
+    const [events] = await rows(`SELECT
+      sum(CASE WHEN operation = 'provide' THEN 1 ELSE 0 END)::INT AS provides,
+      sum(CASE WHEN operation = 'find' THEN 1 ELSE 0 END)::INT AS finds FROM events WHERE ${answered}`);
+    const [written] = await rows(
+      "SELECT (SELECT count(*) FROM provides_ecs)::INT AS provides, (SELECT count(*) FROM retrievals_ecs)::INT AS finds",
+    );
+    expect(written).toEqual(events);
+  }
+
   /** Replaces the database's pod once measuring is well under way. */
-  async function replaceDatabase(): Promise<void> {
+  async function replaceDatabase(command: Promise<unknown>): Promise<void> {
     const api = cluster.config().makeApiClient(CoreV1Api);
     const namespace = `orrery-${name}`;
     const runs = async () => {
-      const { items } = await api.listNamespacedPod({ namespace }).catch(() => ({ items: [] }));
+      const { items } = await api.listNamespacedPod({ namespace });
       return items.some(({ metadata, status }) => /^run-/.test(metadata?.name ?? "") && status?.phase === "Running");
     };
-    while (!(await runs())) await sleep(500);
-    await sleep(12_000);
+    const ended = command.then(() => true);
+    while (!(await runs())) {
+      if (await Promise.race([ended, sleep(500, false)])) return; // The command failed early, and its output has the cause.
+    }
+    await sleep(8_000);
     await api.deleteNamespacedPod({ namespace, name: "dht-database-0" });
   }
 
@@ -59,16 +78,17 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
     env = cluster.environment();
     folder = await mkdtemp(join(tmpdir(), "orrery-e2e-"));
     await writeFile(file(), experiment);
-    const replaced = replaceDatabase();
-    const outcome = await orrery(["run", file(), "--results", join(folder, "results"), "--json"], env);
-    await replaced;
-    expect([0, 2], outcome.stderr).toContain(outcome.code); // a loaded machine may make it invalid
-    summary = summarySchema.parse(JSON.parse(outcome.stdout));
+    run = await runExperiment([file(), "--results", join(folder, "results")], env, () => removeStack(file(), env));
+    summary = run.summary;
   });
 
   afterAll(async () => {
     await removeStack(file(), env);
     await rm(folder, { recursive: true, force: true });
+  });
+
+  test("the run passes", () => {
+    expectVerdict(run, "pass");
   });
 
   test("records are found by members of all fleets, whoever published them", () => {
@@ -78,16 +98,7 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
     }
   });
 
-  test("every measurement is in the database, though that was restarted", async () => {
-    const answered = "outcome IN ('ok', 'not_found', 'error')";
-    const [events] = await rows(`SELECT
-      sum(CASE WHEN operation = 'provide' THEN 1 ELSE 0 END)::INT AS provides,
-      sum(CASE WHEN operation = 'find' THEN 1 ELSE 0 END)::INT AS finds FROM events WHERE ${answered}`);
-    const [written] = await rows(
-      "SELECT (SELECT count(*) FROM provides_ecs)::INT AS provides, (SELECT count(*) FROM retrievals_ecs)::INT AS finds",
-    );
-    expect(written).toEqual(events);
-  });
+  test("every measurement is in the database", expectAllMeasurements);
 
   test("the member that was killed went offline, and came back as a row of its own with what it measured since", async () => {
     expect(summary.faults).toMatchObject([{ kind: "kill", applied: true, members: [{ crashed: true }] }]);
@@ -98,5 +109,23 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
       { online: false, measured: true },
       { online: true, measured: true },
     ]);
+  });
+
+  describeExtended("the database", () => {
+    test("deleting its pod in mid-run makes the run invalid, but loses no measurement", async () => {
+      const disturbed = await measure(async () => {
+        const command = orrery(
+          ["run", file(), "--set", "faults=[]", "--results", join(folder, "results"), "--json"],
+          env,
+        );
+        await replaceDatabase(command);
+        return parseRun(await command);
+      });
+      expectVerdict(disturbed, "invalid");
+      expect(disturbed.summary.reasons.filter(({ machine }) => machine !== true)).toMatchObject([
+        { check: "members", text: expect.stringMatching(/^Pod dht-database-0: deleted, .* into the measure phase/) },
+      ]);
+      await expectAllMeasurements();
+    });
   });
 });

@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { AppsV1Api, CoreV1Api, type KubeConfig, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type MembersState, membersSchema } from "../../schema/members.ts";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { requestPod } from "../support/pod-proxy.ts";
 import { eventually } from "../support/quorum-nodes.ts";
-import { expectPass } from "../support/verdict.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** Members that change while they serve, by each of the ways to ask for it; one key is written first and is there to the end. */
 const name = `e2e-members-${process.pid}`;
@@ -39,7 +39,7 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
   let file: string;
   let env: NodeJS.ProcessEnv;
   let config: KubeConfig;
-  let summary: Summary;
+  let run: Run;
 
   const conductor = async (body?: object) => {
     const labelSelector = "app.kubernetes.io/name=conductor";
@@ -69,9 +69,7 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-e2e-"));
     file = join(folder, "experiment.yaml");
     await writeFile(file, experiment(3));
-    const outcome = await orrery(["run", file, "--results", join(folder, "results"), "--json"], env);
-    expect(outcome.stdout, outcome.stderr).not.toBe("");
-    summary = summarySchema.parse(JSON.parse(outcome.stdout));
+    run = await runExperiment([file, "--results", join(folder, "results")], env);
     const write = { method: "PUT", body: "value" } as const;
     expect(await requestPod(config, { namespace, pod: "kv-0", port: 8080 }, "kv/kept", write)).toMatchObject({
       status: 200,
@@ -86,7 +84,8 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
   });
 
   test("three become five and three again under load, the leader killed in between: nothing fails, nothing is lost", () => {
-    expectPass(summary);
+    expectVerdict(run, "pass");
+    const { summary } = run;
     expect(summary.faults.map(({ kind, applied, members: hit }) => [kind, applied, hit.length])).toEqual([
       ["kill", true, 1],
       ["reconfigure", true, 2],

@@ -3,10 +3,11 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
+import type { Summary } from "../../schema/summary.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { expectPass } from "../support/verdict.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** The whole path on a real cluster: deploy, load, kill the leader, judge, preview, destroy. */
 const name = `e2e-${process.pid}`;
@@ -35,9 +36,9 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
   let folder: string;
   let file: string;
   let env: NodeJS.ProcessEnv;
+  let run: Run;
   let summary: Summary;
   let runFolder: string;
-  let printed: string;
   /** Stands for what else is in the environment of whoever runs an experiment. */
   const planted = `planted-${"5e".repeat(16)}`;
   const api = () => {
@@ -51,13 +52,9 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     file = join(folder, "experiment.yaml");
     await writeFile(file, experiment);
     const results = join(folder, "results");
-    const outcome = await orrery(["run", file, "--results", results, "--json"], env);
-    printed = outcome.stdout + outcome.stderr;
-    expect(outcome.stderr).not.toMatch(/orrery: /);
-    const [run] = await readdir(join(results, name));
-    runFolder = join(results, name, run ?? "");
-    summary = summarySchema.parse(JSON.parse(outcome.stdout));
-    expect(outcome.code, outcome.stderr).toBe({ pass: 0, fail: 1, invalid: 2 }[summary.verdict]);
+    run = await runExperiment([file, "--results", results], env);
+    summary = run.summary;
+    runFolder = join(results, name, summary.run);
   });
 
   afterAll(async () => {
@@ -68,7 +65,7 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
   });
 
   test("the run is valid and passes", () => {
-    expectPass(summary);
+    expectVerdict(run, "pass");
   });
 
   test("no acknowledged write is lost, and every key was read back", () => {
@@ -159,7 +156,11 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     const rendered = await orrery(["render", file], env);
     const texts = new Map([
       ["pods", JSON.stringify(pods.items)],
-      ...Object.entries({ run: printed, preview: preview.stdout + preview.stderr, render: rendered.stdout }),
+      ...Object.entries({
+        run: run.stdout + run.stderr,
+        preview: preview.stdout + preview.stderr,
+        render: rendered.stdout,
+      }),
     ]);
     for (const place of [join(env.ORRERY_HOME ?? "", "state"), folder]) {
       for (const entry of await readdir(place, { recursive: true, withFileTypes: true })) {

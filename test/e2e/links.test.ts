@@ -1,17 +1,18 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { AppsV1Api, CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { NetworkEvidence } from "../../schema/links.ts";
+import { linkFaultKinds } from "../../schema/link-faults.ts";
 import { conductorResultSchema } from "../../schema/results.ts";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { describeExtended } from "../support/extended.ts";
 import { podProcesses } from "../support/pod-processes.ts";
-import { expectPass } from "../support/verdict.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** Faults on the links of a real network: each does what it says to the links it names, and nothing to others. */
 const name = `links-${process.pid}`;
@@ -47,12 +48,6 @@ const partitions = `
   - {at: 16s, for: 8s, kind: partition, links: bridge}
   - {at: 29s, for: 6s, kind: partition, links: all}`;
 
-interface Outcome {
-  readonly summary: Summary;
-  readonly network: NetworkEvidence;
-  readonly folder: string;
-}
-
 describe.skipIf(!cluster.available)("links between members on the local cluster", () => {
   let folder: string;
   let file: string;
@@ -70,21 +65,17 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
     await rm(folder, { recursive: true, force: true });
   });
 
-  const run = async (measure: string, faults: string): Promise<Outcome> => {
+  const runWith = async (measure: string, faults: string): Promise<Run> => {
     await writeFile(file, experiment(measure, faults));
-    const results = join(folder, "results");
-    const { stdout, stderr } = await orrery(["run", file, "--results", results, "--json"], env);
-    expect(stdout, stderr).not.toBe("");
-    const last = (await readdir(join(results, name))).sort().at(-1) ?? "";
-    const conductor = JSON.parse(await readFile(join(results, name, last, "conductor.json"), "utf8"));
-    const { network } = conductorResultSchema.parse(conductor);
-    if (network === undefined) throw new Error(`no evidence of links: ${stderr}`);
-    return { summary: summarySchema.parse(JSON.parse(stdout)), network, folder: join(results, name, last) };
+    return await runExperiment([file, "--results", join(folder, "results")], env);
   };
 
   test("each kind moves its own measure, on the named link and no other", async () => {
-    const { summary, network } = await run("58s", kinds);
-    expectPass(summary);
+    const run = await runWith("58s", kinds);
+    expectVerdict(run, "pass");
+    expect(run.summary.faults.map(({ kind }) => kind).sort()).toEqual([...linkFaultKinds].sort());
+    const conductor = await readFile(join(folder, "results", name, run.summary.run, "conductor.json"), "utf8");
+    const network = conductorResultSchema.parse(JSON.parse(conductor)).network ?? expect.fail("no evidence of links");
     expect(network.undisturbed).toBe(true);
     const seen = network.periods.flatMap(({ faults: [fault], links }) =>
       fault === undefined ? [] : [{ fault, changed: links.filter(({ shape }) => shape !== undefined) }],
@@ -94,76 +85,83 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
     );
   });
 
-  test("a store goes on where some member reaches a majority, stops where none does, and agrees in the end", async () => {
-    const { summary } = await run("45s", partitions);
-    expectPass(summary); // nothing lost, and every write shows at every member
-    const [isolated, bridged, apart] = summary.faults;
-    expect(isolated).toMatchObject({ applied: true, leaderAfter: expect.stringMatching(/^kv-/) });
-    expect(isolated?.leaderAfter).not.toBe(isolated?.leaderBefore);
-    expect(isolated?.failover.state).toBe("recovered");
-    expect(isolated?.failover_ms).toBeLessThan(8_000);
-    expect(bridged).toMatchObject({ applied: true });
-    expect(bridged?.failover_ms ?? 0).toBeLessThan(8_000);
-    expect(apart?.failover_ms).toBeGreaterThan(5_000); // no quorum, no writes
-    expect(summary.operations.get_local?.errors).toBe(0);
-  });
-
-  /** The processes of each pod of the network, by its name. */
-  const processes = async (): Promise<ReadonlyMap<string, readonly string[]>> => {
-    const namespace = `orrery-${name}`;
-    const { items } = await cluster.config().makeApiClient(CoreV1Api).listNamespacedPod({ namespace });
-    const folders = items.map(async ({ metadata }) => {
-      return [metadata?.name ?? "", await podProcesses(metadata?.uid ?? "no UID")] as const;
+  describeExtended("partitions and interruptions", () => {
+    test("a store goes on where some member reaches a majority, stops where none does, and agrees in the end", async () => {
+      const run = await runWith("45s", partitions);
+      expectVerdict(run, "pass"); // nothing lost, and every write shows at every member
+      const { summary } = run;
+      const [isolated, bridged, apart] = summary.faults;
+      expect(isolated).toMatchObject({ applied: true, leaderAfter: expect.stringMatching(/^kv-/) });
+      expect(isolated?.leaderAfter).not.toBe(isolated?.leaderBefore);
+      expect(isolated?.failover.state).toBe("recovered");
+      expect(isolated?.failover_ms).toBeLessThan(8_000);
+      expect(bridged).toMatchObject({ applied: true });
+      expect(bridged?.failover_ms ?? 0).toBeLessThan(8_000);
+      expect(apart?.failover_ms).toBeGreaterThan(5_000); // no quorum, no writes
+      expect(summary.operations.get_local?.errors).toBe(0);
     });
-    return new Map(await Promise.all(folders));
-  };
 
-  /** Members whose packets wait for an agent: the kernel lists the queues of each network namespace. */
-  const disturbed = async (pods?: ReadonlyMap<string, readonly string[]>): Promise<readonly string[]> => {
-    const names: string[] = [];
-    for (const [pod, folders] of pods ?? (await processes())) {
-      const queues = folders.map((folder) => readFile(join(folder, "net/netfilter/nfnetlink_queue"), "utf8"));
-      const found = await Promise.allSettled(queues); // processes end meanwhile
-      if (found.some((result) => result.status === "fulfilled" && result.value !== "")) names.push(pod);
-    }
-    return names.sort();
-  };
+    /** The processes of each pod of the network, by its name. */
+    const processes = async (): Promise<ReadonlyMap<string, readonly string[]>> => {
+      const namespace = `orrery-${name}`;
+      const { items } = await cluster.config().makeApiClient(CoreV1Api).listNamespacedPod({ namespace });
+      const folders = items.map(async ({ metadata }) => {
+        return [metadata?.name ?? "", await podProcesses(metadata?.uid ?? "no UID")] as const;
+      });
+      return new Map(await Promise.all(folders));
+    };
 
-  test("links are left alone when their agent is deleted, and when the run is broken off", async () => {
-    await writeFile(file, experiment("10m", "  - {at: 0s, for: 9m, kind: delay, delay: 20ms}"));
-    const run = spawn(process.execPath, [resolve("cli/orrery.js"), "run", file, "--results", join(folder, "results")], {
-      env: { ...process.env, ...env },
-      stdio: "ignore",
+    /** Members whose packets wait for an agent: the kernel lists the queues of each network namespace. */
+    const disturbed = async (pods?: ReadonlyMap<string, readonly string[]>): Promise<readonly string[]> => {
+      const names: string[] = [];
+      for (const [pod, folders] of pods ?? (await processes())) {
+        const queues = folders.map((folder) => readFile(join(folder, "net/netfilter/nfnetlink_queue"), "utf8"));
+        const found = await Promise.allSettled(queues); // processes end meanwhile
+        if (found.some((result) => result.status === "fulfilled" && result.value !== "")) names.push(pod);
+      }
+      return names.sort();
+    };
+
+    test("links are left alone when their agent is deleted, and when the run is broken off", async () => {
+      await writeFile(file, experiment("10m", "  - {at: 0s, for: 9m, kind: delay, delay: 20ms}"));
+      const run = spawn(
+        process.execPath,
+        [resolve("cli/orrery.js"), "run", file, "--results", join(folder, "results")],
+        {
+          env: { ...process.env, ...env },
+          stdio: "ignore",
+        },
+      );
+      const exit = once(run, "exit");
+      try {
+        const all = ["kv-0", "kv-1", "kv-2", "kv-3", "kv-4"];
+        const soon = { timeout: 180_000, interval: 100 };
+        await expect.poll(() => disturbed(), soon).toEqual(all);
+        const pods = await processes(); // known beforehand, to see the moment without an agent on a busy machine
+        const namespace = `orrery-${name}-faults`;
+        await cluster
+          .config()
+          .makeApiClient(CoreV1Api)
+          .deleteCollectionNamespacedPod({ namespace, gracePeriodSeconds: 0 });
+        await expect.poll(() => disturbed(pods), { ...soon, interval: 10 }).toEqual([]);
+        await expect.poll(() => disturbed(), soon).toEqual(all); // by the agent that took its place
+        run.kill("SIGINT");
+        await expect.poll(() => disturbed(), soon).toEqual([]);
+        expect(await exit).toEqual([130, null]);
+      } finally {
+        run.kill("SIGINT"); // it has ended, unless something failed
+        await exit;
+      }
     });
-    const exit = once(run, "exit");
-    try {
-      const all = ["kv-0", "kv-1", "kv-2", "kv-3", "kv-4"];
-      const soon = { timeout: 180_000, interval: 100 };
-      await expect.poll(() => disturbed(), soon).toEqual(all);
-      const pods = await processes(); // known beforehand, to see the moment without an agent on a busy machine
-      const namespace = `orrery-${name}-faults`;
-      await cluster
-        .config()
-        .makeApiClient(CoreV1Api)
-        .deleteCollectionNamespacedPod({ namespace, gracePeriodSeconds: 0 });
-      await expect.poll(() => disturbed(pods), { ...soon, interval: 10 }).toEqual([]);
-      await expect.poll(() => disturbed(), soon).toEqual(all); // by the agent that took its place
-      run.kill("SIGINT");
-      await expect.poll(() => disturbed(), soon).toEqual([]);
-      expect(await exit).toEqual([130, null]);
-    } finally {
-      run.kill("SIGINT"); // it has ended, unless something failed
-      await exit;
-    }
-  });
 
-  test("agents are gone with the last fault", async () => {
-    await writeFile(file, experiment("2s", "  []"));
-    const up = await orrery(["up", file], env);
-    expect(up.code, up.stderr).toBe(0);
-    const { items } = await cluster.config().makeApiClient(AppsV1Api).listDaemonSetForAllNamespaces();
-    expect(items.filter(({ metadata }) => metadata?.namespace?.startsWith(`orrery-${name}`))).toEqual([]);
-    const namespaces = await cluster.config().makeApiClient(CoreV1Api).listNamespace();
-    expect(namespaces.items.map(({ metadata }) => metadata?.name)).not.toContain(`orrery-${name}-faults`);
+    test("agents are gone with the last fault", async () => {
+      await writeFile(file, experiment("2s", "  []"));
+      const up = await orrery(["up", file], env);
+      expect(up.code, up.stderr).toBe(0);
+      const { items } = await cluster.config().makeApiClient(AppsV1Api).listDaemonSetForAllNamespaces();
+      expect(items.filter(({ metadata }) => metadata?.namespace?.startsWith(`orrery-${name}`))).toEqual([]);
+      const namespaces = await cluster.config().makeApiClient(CoreV1Api).listNamespace();
+      expect(namespaces.items.map(({ metadata }) => metadata?.name)).not.toContain(`orrery-${name}-faults`);
+    });
   });
 });

@@ -10,18 +10,33 @@ import { leftoversOf } from "../../local/cluster/leftovers.ts";
 import { clusterPaths } from "../../local/cluster/paths.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { allows, faultChoices } from "../../schema/study/fault-choices.ts";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { execute, orrery } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { expectPass } from "../support/verdict.ts";
+import { enduranceSeed, isFullLength } from "../support/level.ts";
+import { parseRun } from "../support/run-experiment.ts";
+import { expectVerdict, measure } from "../support/verdict.ts";
 
 /**
- * Two networks under load for half an hour, with every fault that they can take, use no more at the end than at first, and
- * leave the machine as it was.
+ * A network under load, with every kind of fault that it supports, uses no more resources at the end than at the start, and
+ * leaves the machine unchanged. The slice runs one of the networks, and starts at a kind of fault that depends on the seed.
  */
-const minutes = Number(process.env.LONG_MINUTES ?? 30);
+const minutes = Number(process.env.LONG_MINUTES ?? (isFullLength ? 30 : 4));
+const networks: readonly { readonly system: string; readonly settings: Readonly<Record<string, string>> }[] = [
+  {
+    system: "kv",
+    settings: {
+      "network.cpu": "100m",
+      "workload.arrival.rate": "100/s",
+      objectives: "[{metric: lost_writes, max: 0}]",
+    },
+  },
+  { system: "mesh", settings: { "network.peers": "6" } },
+];
+const selected = networks.filter((_, index) => isFullLength || index === enduranceSeed % networks.length);
+/** About 30 samples per run; the half step keeps them from falling into the same part of every fault. */
+const betweenSamplesMs = minutes * 2_000 + 500;
 const betweenFaultsMs = 20_000;
 const hourMs = 3_600_000;
 
@@ -37,14 +52,14 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
 
   /** An example with one fault after the other, until the time is over. */
   async function written(example: string, settings: Readonly<Record<string, string>>): Promise<string> {
-    const common = { actions: "[]", observe: "{}", objectives: "[]", ...settings };
+    const common = { actions: "[]", observe: "{}", objectives: "[]", seed: String(enduranceSeed), ...settings };
     const { experiment } = await loadExperiment(example, { ...common, faults: "[]" });
     const power = systemOf(experiment.network).faults.includes("power") ? faultChoices(experiment, ["power"]) : [];
     const kinds = [...Map.groupBy([...faultChoices(experiment), ...power], ({ fault }) => fault.kind).values()];
     const faults: object[] = [];
     for (let turn = 0; (turn + 2) * betweenFaultsMs < minutes * 60_000; turn += 1) {
-      const choices = kinds[turn % kinds.length] ?? [];
-      const choice = choices[Math.floor(turn / kinds.length) % choices.length];
+      const choices = kinds[(enduranceSeed + turn) % kinds.length] ?? [];
+      const choice = choices[(enduranceSeed + Math.floor(turn / kinds.length)) % choices.length];
       if (choice === undefined) break;
       const atMs = (turn + 1) * betweenFaultsMs;
       const fault = writtenFault({ choice, gap: "later", atMs, ...(choice.lasts && { forMs: 5_000 }) });
@@ -61,53 +76,41 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
     return file;
   }
 
-  async function run(file: string, ...settings: string[]): Promise<Summary> {
+  async function run(file: string, ...settings: string[]) {
     const args = ["run", file, "--destroy", "--json", "--results", join(folder, "results"), ...settings];
-    const { stdout, stderr } = await orrery(args, cluster.environment());
-    expect(stdout, stderr).not.toBe("");
-    return summarySchema.parse(JSON.parse(stdout));
+    return parseRun(await orrery(args, cluster.environment()));
   }
 
-  test("leave nothing behind", { timeout: 2 * hourMs }, async ({ onTestFailed }) => {
-    onTestFailed(() => {
-      hasFailed = true;
-      console.log(`experiments and results are kept in ${folder}`);
-    });
-    const objectives = "[{metric: lost_writes, max: 0}]";
-    const files = [
-      await written("examples/kv.yaml", {
-        name: `long-kv-${process.pid}`,
-        "network.cpu": "100m",
-        "workload.arrival.rate": "100/s",
-        objectives,
-      }),
-      await written("examples/mesh.yaml", { name: `long-mesh-${process.pid}`, "network.peers": "6" }),
-    ];
-    const short = ["--set", "workload.phases.measure=2s", "--set", "faults=[]"];
-    for (const file of files) await run(file, ...short); // images and caches that stay
-    const before = await footprint();
-    const runs = Promise.all(files.map((file) => run(file)));
-    const [summaries, samples] = await Promise.all([runs, sampleUntil(runs)]);
-    const after = await footprint();
-    const startMs = Math.max(...summaries.map(({ started }) => Date.parse(started ?? "")));
-    const early = usualBetween(samples, startMs, 0.1, 0.3);
-    const late = usualBetween(samples, startMs, 0.75, 0.95);
-    console.table({ before, early, late, after });
-    for (const { experiment, faults, verdict, reasons } of summaries) {
-      const acted = faults.filter(({ applied }) => applied).length;
-      console.log(
-        `${experiment}: ${verdict}, ${acted} of ${faults.length} faults acted`,
-        reasons.map(({ text }) => text),
-      );
-    }
-    for (const summary of summaries) {
-      expectPass(summary);
+  test.for(selected)(
+    "$system leaves nothing behind",
+    { timeout: 2 * hourMs },
+    async ({ system, settings }, { onTestFailed }) => {
+      onTestFailed(() => {
+        hasFailed = true;
+        console.log(`experiments and results are kept in ${folder}`);
+      });
+      const file = await written(`examples/${system}.yaml`, { name: `long-${system}-${process.pid}`, ...settings });
+      await run(file, "--set", "workload.phases.measure=2s", "--set", "faults=[]"); // loads images and fills caches
+      const before = await footprint();
+      const measured = await measure(async () => {
+        const running = run(file);
+        const [outcome, samples] = await Promise.all([running, sampleUntil(running)]);
+        return { ...outcome, samples };
+      });
+      const after = await footprint();
+      const { summary, samples } = measured;
+      const startMs = Date.parse(summary.started ?? "");
+      const early = usualBetween(samples, startMs, 0.1, 0.3);
+      const late = usualBetween(samples, startMs, 0.75, 0.95);
+      console.table({ before, early, late, after });
+      console.log(`${system}: ${summary.verdict}; faults: ${summary.faults.map(({ kind }) => kind).join(", ")}`);
+      expectVerdict(measured, "pass");
       expect(summary.faults.filter(({ applied }) => applied).length).toBeGreaterThan(0.9 * summary.faults.length);
-    }
-    expect(summaries[0]?.durability).toMatchObject({ lost: 0, missing: 0 });
-    expectNoGrowth(before, after, 1);
-    expectNoGrowth(early, late, 1.1);
-  });
+      if (system === "kv") expect(summary.durability).toMatchObject({ lost: 0, missing: 0 });
+      expectNoGrowth(before, after, 1);
+      expectNoGrowth(early, late, 1.1);
+    },
+  );
 });
 
 type Footprint = Readonly<Record<string, number>>;
@@ -125,8 +128,7 @@ function expectNoGrowth(first: Footprint, last: Footprint, factor: number): void
 async function sampleUntil(end: Promise<unknown>): Promise<Map<number, Footprint>> {
   const samples = new Map<number, Footprint>();
   const ended = Promise.allSettled([end]).then(() => true);
-  while (!(await Promise.race([ended, delay(1.3 * betweenFaultsMs, false)])))
-    samples.set(Date.now(), await footprint());
+  while (!(await Promise.race([ended, delay(betweenSamplesMs, false)]))) samples.set(Date.now(), await footprint());
   return samples;
 }
 

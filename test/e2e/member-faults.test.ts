@@ -1,13 +1,16 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type FaultKind, memberFaultKinds } from "../../schema/faults.ts";
 import { conductorResultSchema } from "../../schema/results.ts";
-import { summarySchema } from "../../schema/summary.ts";
-import { orrery, removeStack } from "../support/cli.ts";
+import type { FaultEvidence } from "../../schema/run.ts";
+import { removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { expectPass } from "../support/verdict.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
+/** One run with every kind of member fault, except `kill` (kv.test.ts) and `rewire` (mesh.test.ts). */
 const name = `member-faults-${process.pid}`;
 const experiment = `schema: orrery/v1
 name: ${name}
@@ -16,12 +19,19 @@ network: {system: kv, replicas: 3, storage: 64Mi, cpu: 100m, memory: 128Mi}
 workload:
   operations: {put: 1, get: 2}
   arrival: {rate: 60/s}
-  phases: {warmup: 5s, measure: 25s, cooldown: 2s}
+  phases: {warmup: 5s, measure: 72s, cooldown: 2s}
   timeout: 2s
   parameters: {keys: 50, valueSize: 64B}
 faults:
-  - {at: 2s, for: 5s, kind: clock, offset: -5m, drift: 1%, target: {role: leader}}
-  - {at: 13s, for: 5s, kind: disk, sync: 50ms, target: {role: leader}}
+  - {at: 1s, for: 5s, kind: clock, offset: -5m, drift: 1%, target: {role: leader}}
+  - {at: 8s, for: 4s, kind: disk, sync: 50ms, target: {role: leader}}
+  - {at: 14s, for: 3s, kind: pause, target: {ordinals: [0]}}
+  - {at: 19s, for: 6s, kind: slow, cpu: 50m, target: {ordinals: [1]}}
+  - {at: 28s, kind: memory, target: {ordinals: [2]}}
+  - {at: 38s, kind: power, target: {ordinals: [0]}}
+  - {at: 48s, kind: wipe, target: {ordinals: [1]}}
+actions:
+  - {at: 62s, reconfigure: {replicas: 4}}
 objectives:
   - {metric: lost_writes, max: 0}
 `;
@@ -30,11 +40,24 @@ describe.skipIf(!cluster.available)("faults of members on the local cluster", ()
   let folder: string;
   let file: string;
   let env: NodeJS.ProcessEnv;
+  let run: Run;
+  let faults: readonly FaultEvidence[];
+
+  /** Returns the evidence of the one member that a kind of fault hit. */
+  const hitBy = (kind: FaultKind) => {
+    const fault = faults.find((one) => one.kind === kind);
+    expect(fault, fault?.reason).toMatchObject({ applied: true, members: [{ readyAtMs: expect.any(Number) }] });
+    return fault?.members[0] ?? expect.fail();
+  };
 
   beforeAll(async () => {
     env = cluster.environment();
     folder = await mkdtemp(join(tmpdir(), "orrery-member-faults-"));
     file = join(folder, "experiment.yaml");
+    await writeFile(file, experiment);
+    run = await runExperiment([file, "--results", folder], env, () => removeStack(file, env));
+    const conductor = await readFile(join(folder, name, run.summary.run, "conductor.json"), "utf8");
+    faults = conductorResultSchema.parse(JSON.parse(conductor)).faults;
   });
 
   afterAll(async () => {
@@ -43,23 +66,51 @@ describe.skipIf(!cluster.available)("faults of members on the local cluster", ()
     await rm(folder, { recursive: true, force: true });
   });
 
-  test("a leader has a wrong clock and then a slow disk, and is as before afterwards", async () => {
-    await writeFile(file, experiment);
-    const { stdout, stderr } = await orrery(["run", file, "--results", folder, "--json"], env);
-    expect(stdout, stderr).not.toBe("");
-    expectPass(summarySchema.parse(JSON.parse(stdout)));
-    const run = (await readdir(join(folder, name))).sort().at(-1) ?? "";
-    const conductor = JSON.parse(await readFile(join(folder, name, run, "conductor.json"), "utf8"));
-    const [clock, disk] = conductorResultSchema.parse(conductor).faults;
-    expect(clock?.applied).toBe(true);
-    const minutes = clock?.members[0]?.clocks?.map(({ when, aheadMs }) => [when, Math.round(aheadMs / 60_000)]);
-    expect(minutes).toEqual([
+  test("the store survives every kind of fault without losing a write", () => {
+    expectVerdict(run, "pass");
+    const kinds = [...faults.map(({ kind }) => kind), "kill", "rewire"];
+    expect(kinds.sort()).toEqual([...memberFaultKinds, "reconfigure"].sort());
+  });
+
+  test("clock: the member reads the wrong time during the fault only", () => {
+    expect(hitBy("clock").clocks?.map(({ when, aheadMs }) => [when, Math.round(aheadMs / 60_000)])).toEqual([
       ["before", 0],
       ["during", -5],
       ["during", -5],
       ["after", 0],
     ]);
-    expect(disk?.applied).toBe(true);
-    expect(disk?.members[0]?.calls).toBeGreaterThan(0);
+  });
+
+  test("disk: the member's syncs are intercepted", () => {
+    expect(hitBy("disk").calls).toBeGreaterThan(0);
+  });
+
+  test("pause: the member stops answering and resumes in the same pod", () => {
+    expect(hitBy("pause")).toMatchObject({ paused: true, goneAtMs: expect.any(Number), replacementUid: null });
+  });
+
+  test("slow: the node applies the CPU limit", () => {
+    expect(hitBy("slow").cpu).toMatchObject([{ container: "kv" }]);
+    const observations = faults.find(({ kind }) => kind === "slow")?.observations;
+    expect(observations?.[0]?.what).toBe("kv-1 has these CPU limits: kv 0.05");
+  });
+
+  test("memory: the kernel kills the container, which restarts in the same pod", () => {
+    expect(hitBy("memory")).toMatchObject({ ended: "OOMKilled", replacementUid: null });
+  });
+
+  test("power: the volume is cut off and the pod is replaced", () => {
+    const { volumes, uid, replacementUid } = hitBy("power");
+    expect(volumes).toMatchObject([{ isCut: true }]);
+    expect([uid, null]).not.toContain(replacementUid);
+  });
+
+  test("wipe: the member restarts on a new volume", () => {
+    const [claim = expect.fail("no claim was recorded")] = hitBy("wipe").claims ?? [];
+    expect([claim.uid, null]).not.toContain(claim.newUid);
+  });
+
+  test("reconfigure: a fourth member joins", () => {
+    expect(hitBy("reconfigure").pod).toBe("kv-3");
   });
 });

@@ -4,10 +4,13 @@ import { join } from "node:path";
 import { AppsV1Api, CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { namespaceOf } from "../../components/names.ts";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
+import type { Summary } from "../../schema/summary.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { describeExtended } from "../support/extended.ts";
 import { type PodRequest, requestPod } from "../support/pod-proxy.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /**
  * Ten peers in a star, so that there is one way between any two. All the time, packets between peer 0 and peers 1, 2 and 3
@@ -47,6 +50,7 @@ interface CaughtUp {
 describe.skipIf(!cluster.available)("a mesh", () => {
   let folder: string;
   let env: NodeJS.ProcessEnv;
+  let run: Run;
   let summary: Summary;
   const file = () => join(folder, "experiment.yaml");
   const rows = async (query: string): Promise<Record<string, unknown>[]> => {
@@ -64,14 +68,18 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-e2e-"));
     await writeFile(file(), experiment);
     const results = join(folder, "results");
-    const outcome = await orrery(["run", file(), "--set", "network.peers=10", "--results", results, "--json"], env);
-    expect([0, 2], outcome.stderr).toContain(outcome.code); // a loaded machine may make it invalid
-    summary = summarySchema.parse(JSON.parse(outcome.stdout));
+    const args = [file(), "--set", "network.peers=10", "--results", results];
+    run = await runExperiment(args, env, () => removeStack(file(), env));
+    summary = run.summary;
   });
 
   afterAll(async () => {
     await removeStack(file(), env);
     await rm(folder, { recursive: true, force: true });
+  });
+
+  test("the run passes", () => {
+    expectVerdict(run, "pass");
   });
 
   test("each fault is seen to have happened", () => {
@@ -158,45 +166,48 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     expect(await one("SELECT count(DISTINCT neighbour) FROM link_use WHERE peer = 5 AND sent > 0")).toBe(9);
   });
 
-  test("an image of one's own finds the user's Secret as files, unchanged", async () => {
-    const config = cluster.config();
-    const [core, apps] = [config.makeApiClient(CoreV1Api), config.makeApiClient(AppsV1Api)];
-    const data = { licence: Buffer.from([0, 0xff, 0xfe, 0x80, 10]).toString("base64") };
-    await core.createNamespacedSecret({ namespace: "default", body: { metadata: { name }, data } });
-    try {
-      const peers = { name: "mesh", namespace: namespaceOf(name) };
-      const { spec } = await apps.readNamespacedStatefulSet(peers);
-      const image = spec?.template.spec?.containers.find((one) => one.name === "peer")?.image;
-      const settings = ["network.peers=10", `network.image=${image}`, `network.secret=default/${name}`];
-      const outcome = await orrery(["up", file(), ...settings.flatMap((setting) => ["--set", setting])], env);
-      expect(outcome.code, outcome.stderr).toBe(0); // the pods started, so their volume was there
-      const pod = await core.readNamespacedPod({ ...peers, name: "mesh-1" });
-      const volume = pod.spec?.volumes?.find(({ secret }) => secret !== undefined)?.secret?.secretName ?? expect.fail();
-      expect((await core.readNamespacedSecret({ ...peers, name: volume })).data).toEqual(data);
-    } finally {
-      await core.deleteNamespacedSecret({ namespace: "default", name });
-    }
-  });
+  describeExtended("after the run", () => {
+    test("an image of one's own finds the user's Secret as files, unchanged", async () => {
+      const config = cluster.config();
+      const [core, apps] = [config.makeApiClient(CoreV1Api), config.makeApiClient(AppsV1Api)];
+      const data = { licence: Buffer.from([0, 0xff, 0xfe, 0x80, 10]).toString("base64") };
+      await core.createNamespacedSecret({ namespace: "default", body: { metadata: { name }, data } });
+      try {
+        const peers = { name: "mesh", namespace: namespaceOf(name) };
+        const { spec } = await apps.readNamespacedStatefulSet(peers);
+        const image = spec?.template.spec?.containers.find((one) => one.name === "peer")?.image;
+        const settings = ["network.peers=10", `network.image=${image}`, `network.secret=default/${name}`];
+        const outcome = await orrery(["up", file(), ...settings.flatMap((setting) => ["--set", setting])], env);
+        expect(outcome.code, outcome.stderr).toBe(0); // the pods started, so their volume was there
+        const pod = await core.readNamespacedPod({ ...peers, name: "mesh-1" });
+        const volume =
+          pod.spec?.volumes?.find(({ secret }) => secret !== undefined)?.secret?.secretName ?? expect.fail();
+        expect((await core.readNamespacedSecret({ ...peers, name: volume })).data).toEqual(data);
+      } finally {
+        await core.deleteNamespacedSecret({ namespace: "default", name });
+      }
+    });
 
-  test("peers go on without the coordinator; those that start without it say so", async () => {
-    const namespace = namespaceOf(name);
-    const config = cluster.config();
-    const scale = { name: "mesh-coordinator", namespace };
-    await config
-      .makeApiClient(AppsV1Api)
-      .replaceNamespacedDeploymentScale({ ...scale, body: { metadata: scale, spec: { replicas: 0 } } });
-    const core = config.makeApiClient(CoreV1Api);
-    const coordinators = { namespace, labelSelector: "app.kubernetes.io/name=mesh-coordinator" };
-    await expect.poll(async () => (await core.listNamespacedPod(coordinators)).items.length, patience).toBe(0);
+    test("peers go on without the coordinator; those that start without it say so", async () => {
+      const namespace = namespaceOf(name);
+      const config = cluster.config();
+      const scale = { name: "mesh-coordinator", namespace };
+      await config
+        .makeApiClient(AppsV1Api)
+        .replaceNamespacedDeploymentScale({ ...scale, body: { metadata: scale, spec: { replicas: 0 } } });
+      const core = config.makeApiClient(CoreV1Api);
+      const coordinators = { namespace, labelSelector: "app.kubernetes.io/name=mesh-coordinator" };
+      await expect.poll(async () => (await core.listNamespacedPod(coordinators)).items.length, patience).toBe(0);
 
-    const ask = (ordinal: number, path: string, request?: PodRequest) =>
-      requestPod(config, { namespace, pod: `mesh-${ordinal}`, port: 8080 }, path, request);
-    await ask(1, "entries/greeting", { method: "PUT", body: "still here" });
-    await expect.poll(async () => (await ask(4, "entries/greeting")).text, patience).toBe("still here");
+      const ask = (ordinal: number, path: string, request?: PodRequest) =>
+        requestPod(config, { namespace, pod: `mesh-${ordinal}`, port: 8080 }, path, request);
+      await ask(1, "entries/greeting", { method: "PUT", body: "still here" });
+      await expect.poll(async () => (await ask(4, "entries/greeting")).text, patience).toBe("still here");
 
-    await core.deleteCollectionNamespacedPod({ namespace, labelSelector: "app.kubernetes.io/name=mesh" });
-    await expect
-      .poll(async () => (await ask(1, "readyz")).text, patience)
-      .toMatch(/the coordinator at .* cannot be reached/);
+      await core.deleteCollectionNamespacedPod({ namespace, labelSelector: "app.kubernetes.io/name=mesh" });
+      await expect
+        .poll(async () => (await ask(1, "readyz")).text, patience)
+        .toMatch(/the coordinator at .* cannot be reached/);
+    });
   });
 });

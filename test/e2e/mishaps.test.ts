@@ -5,12 +5,12 @@ import { basename, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { CoreV1Api, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { summarySchema } from "../../schema/summary.ts";
 import { checkout } from "../support/checkout.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { podProcesses } from "../support/pod-processes.ts";
-import { expectPass } from "../support/verdict.ts";
+import { runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** Failures must leave nothing half-made behind, and end in a clear error. */
 const name = `mishap-${process.pid}`;
@@ -201,8 +201,8 @@ describe.skipIf(!cluster.available)("mishaps on the local cluster", () => {
     expect(await bereft.ended, bereft.output.stderr).toBe(2);
     expect(bereft.output.stderr).toMatch(/what some of its drivers delivered is judged/);
 
-    const next = await orrery(["run", await written(network), "--results", join(folder, "results"), "--json"], env);
-    expectPass(summarySchema.parse(JSON.parse(next.stdout)));
+    const next = await runExperiment([await written(network), "--results", join(folder, "results")], env);
     await removeStack(long, env);
+    expectVerdict(next, "pass");
   });
 });

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -10,6 +10,8 @@ import { askThrough } from "../../cli/runs/observed.ts";
 import { metricsFileSchema, tracesFileSchema } from "../../schema/observed.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** Prometheus, collector and Jaeger as they really run, watching a short load without a fault. */
 const name = `obs-${process.pid}`;
@@ -38,6 +40,7 @@ interface Vector {
 describe.skipIf(!cluster.available)("an observed run on the local cluster", () => {
   let folder: string;
   let file: string;
+  let run: Run;
   let runFolder: string;
   let env: NodeJS.ProcessEnv;
   const config = () => {
@@ -62,11 +65,9 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
     file = join(folder, "experiment.yaml");
     await writeFile(file, experiment);
     const results = join(folder, "results");
-    const outcome = await orrery(["run", file, "--results", results, "--json"], env);
-    expect([0, 1, 2], outcome.stderr).toContain(outcome.code);
-    expect(outcome.stderr).not.toContain("is not kept");
-    const [run] = await readdir(join(results, name));
-    runFolder = join(results, name, run ?? "");
+    run = await runExperiment([file, "--results", results], env);
+    expect(run.stderr).not.toContain("is not kept");
+    runFolder = join(results, name, run.summary.run);
   }, 3_600_000); // with an empty cache the collector and Jaeger are compiled first
 
   afterAll(async () => {
@@ -74,6 +75,10 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
       await removeStack(file, env);
       await rm(folder, { recursive: true, force: true });
     }
+  });
+
+  test("the run passes", () => {
+    expectVerdict(run, "pass");
   });
 
   test("every target is up: the three members, conductor, collector twice, and the kubelet twice", async () => {

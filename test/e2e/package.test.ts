@@ -3,10 +3,11 @@ import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { summarySchema } from "../../schema/summary.ts";
 import { type CommandOutcome, execute } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { expectPass } from "../support/verdict.ts";
+import { describeExtended } from "../support/extended.ts";
+import { parseRun } from "../support/run-experiment.ts";
+import { expectVerdict, measure } from "../support/verdict.ts";
 
 /** Orrery as its users install it, with npm alone, in folders outside the checkout. */
 describe.skipIf(!cluster.available)("installed in a project of one's own", () => {
@@ -23,6 +24,13 @@ describe.skipIf(!cluster.available)("installed in a project of one's own", () =>
   const install = (place: string, ...packages: string[]) =>
     done(place, "npm", "install", "--no-audit", "--no-fund", ...packages);
 
+  /** Runs an experiment with the installed command, and expects it to pass. */
+  const expectPassingRun = async (place: string, ...args: string[]): Promise<void> => {
+    const command = ["orrery", "run", ...args, "--destroy", "--json"];
+    const run = await measure(async () => parseRun(await execute("npx", command, { cwd: join(folder, place), env })));
+    expectVerdict(run, "pass");
+  };
+
   /** A short run of the first experiment that `orrery new` writes. */
   const runFirst = async (place: string, name: string): Promise<void> => {
     await done(place, "npx", "orrery", "new");
@@ -32,8 +40,7 @@ describe.skipIf(!cluster.available)("installed in a project of one's own", () =>
     const patient = ["workload.phases.measure=8s", "workload.timeout=60s", "workload.phases.cooldown=60s"];
     const values = [...small, ...patient, "faults=[]", "objectives=[{metric: lost_writes, max: 0}]"];
     const args = values.flatMap((value) => ["--set", value]);
-    const { stdout } = await done(place, "npx", "orrery", "run", "kv.yaml", "--destroy", "--json", ...args);
-    expectPass(summarySchema.parse(JSON.parse(stdout)));
+    await expectPassingRun(place, "kv.yaml", ...args);
     expect(await readdir(join(folder, place))).toEqual(expect.arrayContaining(["results", "stacks"]));
   };
 
@@ -60,46 +67,50 @@ describe.skipIf(!cluster.available)("installed in a project of one's own", () =>
     await runFirst("empty", `packed-${process.pid}`);
   });
 
-  test("so does an installation from git", async () => {
-    await install("git", `git+file://${resolve(".")}`);
-    await runFirst("git", `git-${process.pid}`);
-  });
+  describeExtended("in other ways", () => {
+    test("an installation from git runs an experiment to pass", async () => {
+      await install("git", `git+file://${resolve(".")}`);
+      await runFirst("git", `git-${process.pid}`);
+    });
 
-  /** An example that depends on Orrery, with the archive installed, under strict types. */
-  const example = async (place: string): Promise<void> => {
-    await cp(`examples/own-${place}`, join(folder, place), { recursive: true });
-    const manifest = join(folder, place, "package.json");
-    await writeFile(manifest, (await readFile(manifest, "utf8")).replace("github:<owner>/orrery", `file:${archive}`));
-    await install(place);
-    await done(place, "npx", "tsc");
-  };
+    /** An example that depends on Orrery, with the archive installed, under strict types. */
+    const example = async (place: string): Promise<void> => {
+      await cp(`examples/own-${place}`, join(folder, place), { recursive: true });
+      const manifest = join(folder, place, "package.json");
+      await writeFile(manifest, (await readFile(manifest, "utf8")).replace("github:<owner>/orrery", `file:${archive}`));
+      await install(place);
+      await done(place, "npx", "tsc");
+    };
 
-  test("a system of one's own runs to pass", async () => {
-    await example("system");
-    const { stdout } = await done("system", "npx", "orrery", "run", "echo.yaml", "--destroy", "--json");
-    expectPass(summarySchema.parse(JSON.parse(stdout)));
-  });
+    test("a system of one's own runs to pass", async () => {
+      await example("system");
+      await expectPassingRun("system", "echo.yaml");
+    });
 
-  test("a Pulumi program of one's own deploys a network with plain pulumi, under strict types", async () => {
-    await example("program");
-    const variables = z.record(z.string(), z.string());
-    env = { ...env, ...variables.parse(JSON.parse((await done("program", "npx", "orrery", "env", "--json")).stdout)) };
-    env.KUBECONFIG = cluster.kubeconfig();
-    const { stdout } = await done("program", "npx", "orrery", "images", "load", "kv", "driver", "shell", "--json");
-    const images = z.array(z.object({ name: z.string(), reference: z.string() })).parse(JSON.parse(stdout));
-    const pulumi = (...args: string[]) => done("program", "pulumi", "--non-interactive", ...args);
-    await pulumi("stack", "init", "dev");
-    await pulumi("config", "set", "--secret", "rootSecret", "5a".repeat(32));
-    for (const { name, reference } of images) await pulumi("config", "set", "--path", `images.${name}`, reference);
-    try {
-      await pulumi("up", "--yes", "--skip-preview");
-      const members = z
-        .array(z.string())
-        .parse(JSON.parse((await pulumi("stack", "output", "members", "--json")).stdout));
-      expect(members).toHaveLength(3);
-    } finally {
-      await pulumi("destroy", "--yes", "--skip-preview");
-      await pulumi("stack", "rm", "--yes");
-    }
+    test("a Pulumi program of one's own deploys a network with plain pulumi, under strict types", async () => {
+      await example("program");
+      const variables = z.record(z.string(), z.string());
+      env = {
+        ...env,
+        ...variables.parse(JSON.parse((await done("program", "npx", "orrery", "env", "--json")).stdout)),
+      };
+      env.KUBECONFIG = cluster.kubeconfig();
+      const { stdout } = await done("program", "npx", "orrery", "images", "load", "kv", "driver", "shell", "--json");
+      const images = z.array(z.object({ name: z.string(), reference: z.string() })).parse(JSON.parse(stdout));
+      const pulumi = (...args: string[]) => done("program", "pulumi", "--non-interactive", ...args);
+      await pulumi("stack", "init", "dev");
+      await pulumi("config", "set", "--secret", "rootSecret", "5a".repeat(32));
+      for (const { name, reference } of images) await pulumi("config", "set", "--path", `images.${name}`, reference);
+      try {
+        await pulumi("up", "--yes", "--skip-preview");
+        const members = z
+          .array(z.string())
+          .parse(JSON.parse((await pulumi("stack", "output", "members", "--json")).stdout));
+        expect(members).toHaveLength(3);
+      } finally {
+        await pulumi("destroy", "--yes", "--skip-preview");
+        await pulumi("stack", "rm", "--yes");
+      }
+    });
   });
 });

@@ -3,10 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AppsV1Api, CoreV1Api, type KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
-import { orrery, removeStack } from "../support/cli.ts";
+import { removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { eventually, QuorumNodes } from "../support/quorum-nodes.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** Networks that differ from the default in everything else that can be chosen: each is deployed, loaded and judged. */
 const networks = [
@@ -47,7 +48,7 @@ describe.skipIf(!cluster.available).each(networks)("a quorum network of $network
   let file: string;
   let config: KubeConfig;
   let chain: QuorumNodes;
-  let summary: Summary;
+  let run: Run;
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-e2e-"));
@@ -68,9 +69,7 @@ workload:
 `,
     );
     chain = new QuorumNodes(config, namespace, kind.podOf);
-    const outcome = await orrery(["run", file, "--results", join(folder, "results"), "--json"], cluster.environment());
-    expect(outcome.code, outcome.stderr).toBeLessThan(3);
-    summary = summarySchema.parse(JSON.parse(outcome.stdout));
+    run = await runExperiment([file, "--results", join(folder, "results")], cluster.environment());
   });
 
   afterAll(async () => {
@@ -80,8 +79,9 @@ workload:
     }
   });
 
-  test("every operation reached the chain", () => {
-    const operations = Object.entries(summary.operations);
+  test("the run passes, and every operation reached the chain", () => {
+    expectVerdict(run, "pass");
+    const operations = Object.entries(run.summary.operations);
     expect(operations.length).toBeGreaterThan(1);
     for (const [operation, { count, errors }] of operations) {
       expect(count, operation).toBeGreaterThan(0);

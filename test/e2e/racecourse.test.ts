@@ -7,13 +7,13 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { forwardPort } from "../../cli/cluster/forward.ts";
 import { nodeAt, readStanding } from "../../nodes/racecourse/contract.ts";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
 import { browser } from "../support/browser.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { QuorumNodes } from "../support/quorum-nodes.ts";
 import { betAs, openRacecourse, outcomeOf, readyAs } from "../support/racecourse.ts";
-import { expectPass } from "../support/verdict.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /**
  * examples/quorum.yaml up to its verdict: one chain, private transactions, and the page as people reach it, through the
@@ -39,7 +39,7 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
   let running: Browser;
   let url: string;
   let chain: QuorumNodes;
-  let summary: Summary;
+  let run: Run;
   const config = new KubeConfig();
 
   beforeAll(async () => {
@@ -53,9 +53,7 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
       example.replace(/^name: .*$/m, `name: ${name}`).replace("racecourse: {}", "racecourse: {replicas: 2}"),
     );
     chain = new QuorumNodes(config, namespace);
-    const outcome = await orrery(["run", file, "--results", join(folder, "results"), "--json"], env);
-    expect(outcome.code, outcome.stderr).toBeLessThan(3);
-    summary = summarySchema.parse(JSON.parse(outcome.stdout));
+    run = await runExperiment([file, "--results", join(folder, "results")], env);
     running = await browser.start();
   }, 3_600_000); // with an empty cache GoQuorum is compiled first
 
@@ -79,8 +77,9 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
   };
   const state = async () => stateSchema.parse(await (await fetch(`${url}api/state`)).json());
 
-  test("the run ends in a verdict, and every kind of operation got through", () => {
-    expectPass(summary);
+  test("the run passes, and every kind of operation got through", () => {
+    expectVerdict(run, "pass");
+    const { summary } = run;
     expect(Object.keys(summary.operations).sort()).toEqual([
       "contract_call",
       "contract_read",
@@ -139,7 +138,7 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
     const table = await one.page.locator("#nodes").boundingBox();
     const clip = { x: 0, y: 0, width: 1_100, height: Math.ceil((table?.y ?? 800) + (table?.height ?? 0) + 24) };
     const results = join(folder, "results");
-    const path = join(results, name, summary.run, "racecourse.png");
+    const path = join(results, name, run.summary.run, "racecourse.png");
     await one.page.screenshot({ path, fullPage: true, clip });
     const report = await orrery(["report", name, "--results", results, "--format", "html"], env);
     expect(report.stdout).toMatch(/<img src="data:image\/png;base64,[^"]+" alt="racecourse">/);

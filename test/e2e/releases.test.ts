@@ -11,7 +11,7 @@ import { cluster } from "../support/cluster.ts";
 import { requestPod } from "../support/pod-proxy.ts";
 import { eventually } from "../support/quorum-nodes.ts";
 import { deployReleased } from "../support/released-stack.ts";
-import { recordedPath, releases } from "../support/releases.ts";
+import { recordedPath, releasesToOpen } from "../support/releases.ts";
 
 const name = "released-kv";
 const keys = Array.from({ length: 300 }, (_, index) => index); // as scripts/release/record-deployments.ts writes them
@@ -25,7 +25,7 @@ async function todaysImages(): Promise<(name: string) => string> {
   return (wanted) => images.find((image) => image.reference.includes(`/${wanted}:`))?.reference ?? wanted;
 }
 
-const deployed = releases.filter((release) => existsSync(recordedPath(release, "stacks", name)));
+const deployed = releasesToOpen.filter((release) => existsSync(recordedPath(release, "stacks", name)));
 
 describe.skipIf(!cluster.available).each(deployed)("a key-value store that %s deployed", (release) => {
   const file = recordedPath(release, `stacks/${name}/${name}.json`);

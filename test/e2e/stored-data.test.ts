@@ -11,6 +11,8 @@ import { type CommandOutcome, execute, orrery, removeStack } from "../support/cl
 import { cluster } from "../support/cluster.ts";
 import { requestPod } from "../support/pod-proxy.ts";
 import { eventually } from "../support/quorum-nodes.ts";
+import { runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /**
  * One deployed network and a dozen changes of its experiment: what `preview` says of its data is what `up` does to it.
@@ -172,9 +174,14 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
   });
 
   test("a run that ends with --destroy keeps what was deployed before it", async () => {
-    const outcome = await deploy(experiment(kv({ storage: "256Mi" })), "run", "--destroy", "--results", folder);
-    expect(outcome.stderr).toMatch(/was deployed before and is kept with its data; `orrery destroy /);
+    await writeFile(file, experiment(kv({ storage: "256Mi" })));
+    const run = await runExperiment(
+      [file, "--destroy", "--results", folder, "--set", "workload.arrival.rate=20/s"],
+      env,
+    );
+    expect(run.stderr).toMatch(/was deployed before and is kept with its data; `orrery destroy /);
     expect(await written()).toBe("value");
+    expectVerdict(run, "pass");
   });
 
   test("--discard-data says what is lost, and begins anew without it", async () => {

@@ -1,12 +1,15 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import type { Browser } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { servePage } from "../../cli/ui/server.ts";
 import { browser } from "../support/browser.ts";
 import { execute, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { parseRun, type RunOutcome } from "../support/run-experiment.ts";
 import { openServed } from "../support/served-page.ts";
+import { expectVerdict, measure } from "../support/verdict.ts";
 
 const name = `ui-${process.pid}`;
 const experiment = `schema: orrery/v1
@@ -22,43 +25,50 @@ objectives:
   - {metric: lost_writes, max: 0}
 `;
 
-test.skipIf(!cluster.available || !browser.available)(
-  "a run is watched in a browser from its deployment to its verdict",
-  async () => {
-    const env = cluster.environment();
-    const folder = await mkdtemp(join(tmpdir(), "orrery-ui-"));
-    const file = join(folder, "experiment.yaml");
-    const results = join(folder, "results");
-    await writeFile(file, experiment);
-    const running = await browser.start();
-    const served = await servePage({ results, warn: (text) => process.stderr.write(`${text}\n`) });
-    onTestFinished(async () => {
-      await running.close();
-      await served.close();
-      await removeStack(file, env);
-      await rm(folder, { recursive: true, force: true });
-    });
-    const { page, errors, foreign } = await openServed(running, served.url, served.links.now());
+/** Runs the experiment on a new network, and follows it in a page from its deployment to its report. */
+async function watchedRun(running: Browser): Promise<RunOutcome> {
+  const env = cluster.environment();
+  const folder = await mkdtemp(join(tmpdir(), "orrery-ui-"));
+  const file = join(folder, "experiment.yaml");
+  const results = join(folder, "results");
+  await writeFile(file, experiment);
+  const served = await servePage({ results, warn: (text) => process.stderr.write(`${text}\n`) });
+  const { page, errors, foreign } = await openServed(running, served.url, served.links.now());
+  try {
     page.setDefaultTimeout(600_000); // images may have to be built first
     await page.locator("h1:has-text('No run is under way')").waitFor();
 
-    const told = Promise.withResolvers<string>();
-    const run = execute(process.execPath, [resolve("cli/orrery.js"), "run", file, "--results", results, "--ui"], {
+    const address = Promise.withResolvers<string>();
+    const args = [resolve("cli/orrery.js"), "run", file, "--results", results, "--ui", "--json"];
+    const command = execute(process.execPath, args, {
       env,
-      onStderr: (text) => /watched at (\S+)/.exec(text)?.slice(1).forEach(told.resolve),
+      onStderr: (text) => /watched at (\S+)/.exec(text)?.slice(1).forEach(address.resolve),
     });
-    run.then(() => told.reject(new Error("the command told no address")), told.reject);
-    expect((await fetch(await told.promise)).status).toBe(200);
+    command.then(() => address.reject(new Error("the command printed no address")), address.reject);
+    expect((await fetch(await address.promise)).status).toBe(200);
     await page.locator("h1:has-text('Being deployed')").waitFor();
     await page.locator("#members-part").getByText("2 of 2 pods ready").waitFor();
     await page.locator("#time-part svg.wide").first().waitFor();
     await page.locator("#faults-part").getByText("proved").waitFor();
-    const { code, stderr } = await run;
-    const verdict = ["Pass", "Fail", "Invalid"][code];
-    expect(verdict, stderr).toBeDefined();
-    await page.locator(`h1:has-text("${verdict}")`).waitFor();
+    const run = parseRun(await command);
+    await page.locator(`h1:has-text("${run.summary.verdict}")`).waitFor();
     await page.getByText("Open the report").click();
     await page.locator("h2:has-text('Can this run be believed?')").waitFor();
     expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
+    return run;
+  } finally {
+    await page.close();
+    await served.close();
+    await removeStack(file, env);
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+test.skipIf(!cluster.available || !browser.available)(
+  "a run is watched in a browser from its deployment to its verdict",
+  async () => {
+    const running = await browser.start();
+    onTestFinished(() => running.close());
+    expectVerdict(await measure(() => watchedRun(running)), "pass");
   },
 );

@@ -5,13 +5,14 @@ import { CoreV1Api, type KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { buildImages } from "../../images/build.ts";
 import { importImages } from "../../local/cluster/index.ts";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools } from "../../toolchain/toolchain.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { describeExtended } from "../support/extended.ts";
 import { requestPod } from "../support/pod-proxy.ts";
-import { expectPass } from "../support/verdict.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** Today's image under another name is the next version; one that holds no key-value store is a broken one. */
 const next = "orrery.dev/kv:next";
@@ -35,11 +36,9 @@ describe.skipIf(!cluster.available)("a key-value store that is upgraded while it
   let config: KubeConfig;
   let images: readonly { readonly reference: string; readonly archive: string }[];
 
-  const run = async (text: string): Promise<Summary> => {
+  const runOf = async (text: string): Promise<Run> => {
     await writeFile(file, text);
-    const outcome = await orrery(["run", file, "--results", join(folder, "results"), "--json"], env);
-    expect(outcome.stdout, outcome.stderr).not.toBe("");
-    return summarySchema.parse(JSON.parse(outcome.stdout));
+    return await runExperiment([file, "--results", join(folder, "results")], env);
   };
   const versions = async () => {
     const labelSelector = "app.kubernetes.io/name=kv";
@@ -66,46 +65,50 @@ describe.skipIf(!cluster.available)("a key-value store that is upgraded while it
     }
   });
 
-  // Members come back too slowly for three changes in one run while other suites use the machine: the run is invalid then.
-  test.skipIf(process.env.CI !== undefined)(
-    "one member, then all, the leader killed in between: nothing is lost; `up` goes back to the file's version",
-    async () => {
-      const actions = [
-        { at: "4s", upgrade: { image: next, members: 1 } },
-        { at: "16s", upgrade: { image: next } },
-      ];
-      const summary = await run(experiment(actions, "50s", [{ at: "12s", kind: "kill", target: { role: "leader" } }]));
-      expectPass(summary);
-      expect(summary.faults.map(({ kind }) => kind)).toEqual(["kill", "upgrade", "upgrade"]);
-      expect(summary.faults[1]?.members).toHaveLength(1);
-      // A member that was killed may come back with the old version, and is then upgraded again.
-      expect(summary.faults[2]?.members.length).toBeGreaterThanOrEqual(2);
-      expect(await versions()).toEqual(new Set([next]));
+  test("one member, then all, the leader killed in between: nothing is lost; `up` goes back to the file's version", async () => {
+    const actions = [
+      { at: "4s", upgrade: { image: next, members: 1 } },
+      { at: "16s", upgrade: { image: next } },
+    ];
+    const run = await runOf(experiment(actions, "50s", [{ at: "12s", kind: "kill", target: { role: "leader" } }]));
+    expectVerdict(run, "pass");
+    const { summary } = run;
+    expect(summary.faults.map(({ kind }) => kind)).toEqual(["kill", "upgrade", "upgrade"]);
+    expect(summary.faults[1]?.members).toHaveLength(1);
+    // A member that was killed may come back with the old version, and is then upgraded again.
+    expect(summary.faults[2]?.members.length).toBeGreaterThanOrEqual(2);
+    expect(await versions()).toEqual(new Set([next]));
+    // The upgrade is rolling: each member serves again before the next one stops.
+    const replaced = summary.faults.slice(1).flatMap(({ members }) => members);
+    for (const [index, { pod, goneAtMs }] of replaced.slice(1).entries()) {
+      expect(goneAtMs, pod).toBeGreaterThanOrEqual(replaced[index]?.readyAtMs ?? Number.NaN);
+    }
 
-      const preview = await orrery(["preview", file], env);
-      expect(preview.stdout, preview.stderr).toContain(next);
-      const up = await orrery(["up", file], env);
-      expect(up.code, up.stderr).toBe(0);
-      expect(await versions()).toEqual(new Set([images[0]?.reference]));
-      expect(JSON.parse((await orrery(["preview", file, "--json"], env)).stdout)).toMatchObject({ changes: 0 });
-    },
-  );
-
-  test("a broken version stops after one member and makes the run invalid; the network serves, and `up` mends it", async () => {
-    const broken = images[1]?.reference ?? "";
-    const summary = await run(experiment([{ at: "2s", upgrade: { image: broken } }], "20s"));
-    const text = expect.stringContaining(`kv-2 does not serve with ${broken}: container kv does not start`);
-    expect(summary).toMatchObject({
-      verdict: "invalid",
-      reasons: expect.arrayContaining([expect.objectContaining({ text })]),
-    });
-    const write = { method: "PUT", body: "value" } as const;
-    expect(await requestPod(config, { namespace, pod: "kv-0", port: 8080 }, "kv/kept", write)).toMatchObject({
-      status: 200,
-    });
+    const preview = await orrery(["preview", file], env);
+    expect(preview.stdout, preview.stderr).toContain(next);
     const up = await orrery(["up", file], env);
     expect(up.code, up.stderr).toBe(0);
     expect(await versions()).toEqual(new Set([images[0]?.reference]));
-    expect(await requestPod(config, { namespace, pod: "kv-2", port: 8080 }, "kv/kept")).toMatchObject({ status: 200 });
+    expect(JSON.parse((await orrery(["preview", file, "--json"], env)).stdout)).toMatchObject({ changes: 0 });
+  });
+
+  describeExtended("with a version that does not start", () => {
+    test("a broken version stops after one member and makes the run invalid; the network serves, and `up` mends it", async () => {
+      const broken = images[1]?.reference ?? "";
+      const run = await runOf(experiment([{ at: "2s", upgrade: { image: broken } }], "20s"));
+      const text = expect.stringContaining(`kv-2 does not serve with ${broken}: container kv does not start`);
+      expectVerdict(run, "invalid");
+      expect(run.summary.reasons).toContainEqual(expect.objectContaining({ text }));
+      const write = { method: "PUT", body: "value" } as const;
+      expect(await requestPod(config, { namespace, pod: "kv-0", port: 8080 }, "kv/kept", write)).toMatchObject({
+        status: 200,
+      });
+      const up = await orrery(["up", file], env);
+      expect(up.code, up.stderr).toBe(0);
+      expect(await versions()).toEqual(new Set([images[0]?.reference]));
+      expect(await requestPod(config, { namespace, pod: "kv-2", port: 8080 }, "kv/kept")).toMatchObject({
+        status: 200,
+      });
+    });
   });
 });

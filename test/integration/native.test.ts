@@ -10,7 +10,7 @@ import { goEnvironment } from "../support/go.ts";
 /** The tests of the parts that are not TypeScript, by their own runners; compiled into the user's tool cache. */
 const home = OrreryHome.fromEnvironment();
 
-/** Compilers take minutes, and several times as long beside other suites. */
+/** With empty caches, compiling takes minutes. */
 const timeout = 1_800_000;
 
 test.for(["kv", "fault-agent", "mesh"])("nodes/%s: cargo test", { timeout }, async (node, { signal }) => {
@@ -29,7 +29,7 @@ test("the cluster's own programs: go test", { timeout }, async ({ signal }) => {
   const flags = tools.kubernetes.build.flatMap(compilerFlags);
   const { code, stdout, stderr } = await execute(
     "go",
-    ["test", ...flags, ...tested.map((program) => `./cmd/${program}`)],
+    ["test", "-count=1", ...flags, ...tested.map((program) => `./cmd/${program}`)],
     {
       cwd: "toolchain",
       env: goEnvironment,
@@ -44,7 +44,11 @@ test.for([
   ["the agent of quorum nodes", "nodes/quorum", "./agent"],
   ["the member of a DHT network", "nodes/dht", "."],
 ] as const)("%s: go test", { timeout }, async ([, cwd, packages], { signal }) => {
-  const { code, stdout, stderr } = await execute("go", ["test", packages], { cwd, env: goEnvironment, signal });
+  const { code, stdout, stderr } = await execute("go", ["test", "-count=1", ...compilerFlags({}), packages], {
+    cwd,
+    env: goEnvironment,
+    signal,
+  });
   expect(code, stdout + stderr).toBe(0);
   expect(stdout).toMatch(/^ok\s/m);
 });

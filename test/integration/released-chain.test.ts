@@ -12,11 +12,13 @@ import { resolveTools } from "../../toolchain/toolchain.ts";
 import { execute } from "../support/cli.ts";
 import { freePorts } from "../support/ports.ts";
 import { eventually } from "../support/quorum-nodes.ts";
-import { recorded, recordedPath, releases } from "../support/releases.ts";
+import { recorded, recordedPath, releasesToOpen } from "../support/releases.ts";
 
 /** A network of two nodes that grew to three, with the data that its first node left. */
 const name = "released-quorum";
-const withChain = releases.filter((release) => existsSync(recordedPath(release, `stacks/${name}/volumes.tar.gz`)));
+const withChain = releasesToOpen.filter((release) =>
+  existsSync(recordedPath(release, `stacks/${name}/volumes.tar.gz`)),
+);
 const stateSchema = z.object({
   deployment: z.object({
     resources: z.array(z.object({ inputs: z.record(z.string(), z.unknown()).default({}) })),

@@ -14,7 +14,7 @@ import { resolveTools } from "../../toolchain/toolchain.ts";
 import { execute } from "../support/cli.ts";
 import { freePorts } from "../support/ports.ts";
 import { eventually } from "../support/quorum-nodes.ts";
-import { recorded, recordedPath, releases } from "../support/releases.ts";
+import { recorded, recordedPath, releasesToOpen } from "../support/releases.ts";
 
 const name = "released-ceramic";
 const documents = `stacks/${name}/documents.json`;
@@ -26,7 +26,7 @@ const stateSchema = z.object({
 const streamSchema = z.object({ state: z.object({ metadata: z.object({ tags: z.array(z.string()) }) }) });
 
 /** js-ceramic and the kubo below it, as today's images have them, with the data that a release left at one peer. */
-describe.each(releases.filter((release) => existsSync(recordedPath(release, documents))))(
+describe.each(releasesToOpen.filter((release) => existsSync(recordedPath(release, documents))))(
   "the documents of a network that %s deployed",
   (release) => {
     const processes: ChildProcess[] = [];

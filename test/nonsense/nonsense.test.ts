@@ -1,12 +1,15 @@
 import { expect, test } from "vitest";
+import { enduranceSeed, isFullLength } from "../support/level.ts";
 import { type ReaderName, readers } from "./readers.ts";
 import { failuresOf, heapMiB } from "./try.ts";
 
 const hourMs = 3_600_000;
+const cases = isFullLength ? 10_000 : 300;
+/** Each daily seed has its own range of cases, which fits the 32 bits of the random generator. */
+const first = (enduranceSeed % 100_000) * 10_000;
 
-/** `npm test` reads some of the same cases: test/unit/nonsense.test.ts. */
 test.each(Object.keys(readers) as ReaderName[])(
-  `10,000 pieces of nonsense as %s are read or refused, in ${heapMiB} MiB`,
-  async (reader) => expect(await failuresOf(reader, 10_000)).toEqual([]),
+  `${cases} malformed inputs for %s are read or refused, in ${heapMiB} MiB`,
+  async (reader) => expect(await failuresOf(reader, cases, first)).toEqual([]),
   hourMs, // some take ten minutes on a busy machine
 );

@@ -12,13 +12,14 @@ export type Told = { readonly begins: number } | { readonly fails: number; reado
 /**
  * Has a reader read nonsense in a thread of its own, whose memory is limited and which is ended when it hangs.
  *
- * @param cases How many, by the seeds from 0 on; see {@link nonsense}
+ * @param cases Number of cases
+ * @param first Seed of the first case; the others follow consecutively
  * @returns the cases that did not end as they should, by seed
  */
-export async function failuresOf(reader: ReaderName, cases: number): Promise<string[]> {
+export async function failuresOf(reader: ReaderName, cases: number, first = 0): Promise<string[]> {
   const failures: string[] = [];
   const worker = new Worker(new URL("worker.ts", import.meta.url), {
-    workerData: { reader, cases },
+    workerData: { reader, cases, first },
     stderr: true, // servers log there what they refuse
     resourceLimits: { maxOldGenerationSizeMb: heapMiB },
   });

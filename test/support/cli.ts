@@ -1,6 +1,5 @@
 import { spawn } from "node:child_process";
 import { resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 
 export interface CommandOutcome {
   readonly code: number;
@@ -45,29 +44,8 @@ export function execute(
   });
 }
 
-/** Suites share a cluster: another one may need the room for so long. */
-const roomLimitMs = 600_000;
-
-/** Runs the `orrery` command, and again while there is no room in the cluster, where nothing was changed. */
-export async function orrery(
-  args: readonly string[],
-  env: NodeJS.ProcessEnv = {},
-  input?: string,
-): Promise<CommandOutcome> {
-  const endMs = Date.now() + roomLimitMs;
-  for (;;) {
-    const outcome = await orreryOnce(args, env, input);
-    if (!outcome.stderr.includes("does not fit into the cluster") || Date.now() > endMs) return outcome;
-    await sleep(5_000);
-  }
-}
-
 /** Runs the `orrery` command. */
-export function orreryOnce(
-  args: readonly string[],
-  env: NodeJS.ProcessEnv = {},
-  input?: string,
-): Promise<CommandOutcome> {
+export function orrery(args: readonly string[], env: NodeJS.ProcessEnv = {}, input?: string): Promise<CommandOutcome> {
   return execute(process.execPath, [resolve("cli/orrery.js"), ...args], {
     env,
     ...(input === undefined ? {} : { input }),

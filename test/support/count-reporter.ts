@@ -1,45 +1,60 @@
 import { relative } from "node:path";
 import type { Reporter, TestModule } from "vitest/node";
-import { addToTally, type Tally, tallyText, tallyVariable } from "./tally.ts";
+import { addToTally, emptyTally, type Tally, tallyText, tallyVariable, withSkipFailures } from "./tally.ts";
 
-/**
- * Ends a run with its failures, its slowest files and one plain line, `N passed, N failed, N skipped`, for machines that
- * read logs. Tests that passed only when they were tried again are named before it, so that they get mended.
- */
+type Errors = readonly { readonly message: string }[];
+
+/** Adds the results of a run to the tally of test/run.ts, or prints them if vitest was started directly. */
 export default class CountReporter implements Reporter {
-  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly { readonly message: string }[]): void {
-    const wavering: string[] = [];
-    const counts = { passed: 0, failed: 0, skipped: 0 };
-    const failures: string[] = [];
-    const files: Tally["files"][number][] = [];
-    const fail = (name: string, errors: readonly { readonly message: string }[] = []) => {
-      counts.failed += 1;
-      failures.push([name, ...errors.map(({ message }) => lastLines(message))].join("\n"));
-    };
-    for (const error of unhandledErrors) fail("outside of the tests", [error]);
-    for (const module of modules) {
-      const file = relative(process.cwd(), module.moduleId);
-      files.push({ name: file, ms: module.diagnostic().collectDuration + module.diagnostic().duration });
-      if (module.errors().length > 0) fail(`${file}, before its tests`, module.errors());
-      for (const suite of module.children.allSuites()) {
-        if (suite.errors().length > 0) fail(`${file}: ${suite.fullName}, before or after its tests`, suite.errors());
-      }
-      for (const test of module.children.allTests()) {
-        const { state, errors } = test.result();
-        if (test.diagnostic()?.flaky === true) wavering.push(test.fullName);
-        if (state === "failed") fail(`${file}: ${test.fullName}`, errors);
-        else counts[state === "passed" ? "passed" : "skipped"] += 1;
-      }
+  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: Errors): void {
+    const results = tallyOf(modules, unhandledErrors);
+    const file = process.env[tallyVariable];
+    if (file !== undefined) {
+      addToTally(file, results);
+      return;
     }
-    const sum = addToTally(process.env[tallyVariable], { ...counts, failures, files });
-    process.once("exit", () => {
-      process.stdout.write(wavering.map((name) => `passed at the second try: ${name}\n`).join(""));
-      process.stdout.write(tallyText(sum));
-    });
+    const tally = withSkipFailures(results, false);
+    if (tally.failures.length > 0) process.exitCode = 1;
+    process.once("exit", () => process.stdout.write(tallyText(tally)));
   }
 }
 
-/** The end of a message, where programs that print a lot say what failed. */
-function lastLines(message: string): string {
-  return message.trimEnd().split("\n").slice(-40).join("\n");
+function tallyOf(modules: readonly TestModule[], unhandledErrors: Errors): Tally {
+  const fileOf = (module: TestModule): string => relative(process.cwd(), module.moduleId);
+  const tests = modules.flatMap((module) =>
+    [...module.children.allTests()].map((test) => ({
+      name: `${fileOf(module)}: ${test.fullName}`,
+      result: test.result(),
+      wasRetried: test.diagnostic()?.flaky === true,
+    })),
+  );
+  const hooks = modules.flatMap((module) => [
+    { name: `${fileOf(module)}, before its tests`, errors: module.errors() },
+    ...[...module.children.allSuites()].map((suite) => ({
+      name: `${fileOf(module)}: ${suite.fullName}, before or after its tests`,
+      errors: suite.errors(),
+    })),
+  ]);
+  return {
+    ...emptyTally,
+    passed: tests.filter(({ result }) => result.state === "passed").length,
+    failures: [
+      ...unhandledErrors.map((error) => failure("outside of the tests", [error])),
+      ...hooks.flatMap(({ name, errors }) => (errors.length > 0 ? failure(name, errors) : [])),
+      ...tests.flatMap(({ name, result }) => (result.state === "failed" ? failure(name, result.errors) : [])),
+      ...tests.flatMap(({ name, result }) => (result.state === "pending" ? `${name}\nThe test did not finish.` : [])),
+    ],
+    skips: tests.flatMap(({ name, result }) =>
+      result.state === "skipped" ? { name, reason: result.note ?? "not selected, or a prerequisite is missing" } : [],
+    ),
+    retried: tests.flatMap(({ name, wasRetried }) => (wasRetried ? name : [])),
+    files: modules.map((module) => ({
+      name: fileOf(module),
+      ms: module.diagnostic().collectDuration + module.diagnostic().duration,
+    })),
+  };
 }
+
+/** Keeps the last 40 lines of each message, because programs with long output report the cause at the end. */
+const failure = (name: string, errors: Errors): string =>
+  [name, ...errors.flatMap(({ message }) => message.trimEnd().split("\n").slice(-40))].join("\n");

@@ -1,8 +1,16 @@
+import { join } from "node:path";
 import { goEnvironment as environmentOf } from "../../toolchain/go-build.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 
-/** Variables for Go in tests: those of the toolchain, so that nothing it has compiled is compiled again. */
+const home = OrreryHome.fromEnvironment();
+const caches = join(home.cache, "go-tests");
+
+/** Environment for Go in tests. It has separate caches, because every deployment deletes those of the toolchain. */
 export const goEnvironment = {
-  ...environmentOf(OrreryHome.fromEnvironment(), process.env),
+  ...environmentOf(home, {
+    ...process.env,
+    GOCACHE: process.env.GOCACHE || join(caches, "build"),
+    GOMODCACHE: process.env.GOMODCACHE || join(caches, "mod"),
+  }),
   GOTMPDIR: undefined, // a folder that only builds of tools make
 };

@@ -44,6 +44,15 @@ export class QuorumNodes {
     return (await this.block(ordinal)).number;
   }
 
+  /** Waits until a node has `by` blocks above the height `from`. */
+  async grows(ordinal: number, from: number, by: number): Promise<void> {
+    await eventually(
+      `node ${ordinal} reaches height ${from + by}`,
+      () => this.height(ordinal),
+      (height) => height >= from + by,
+    );
+  }
+
   /** Address of the validator that proposed a block, the latest unless told otherwise, in lower case; of qbft and ibft. */
   async author(ordinal: number, number?: number): Promise<string> {
     const which = number === undefined ? null : `0x${number.toString(16)}`;
@@ -63,7 +72,7 @@ export class QuorumNodes {
  */
 export async function eventually<T>(what: string, ask: () => Promise<T>, holds: (value: T) => boolean): Promise<T> {
   let last: unknown;
-  for (const end = Date.now() + 300_000; Date.now() < end; await sleep(2_000)) {
+  for (const end = Date.now() + 300_000; Date.now() < end; await sleep(500)) {
     try {
       const value = await ask();
       if (holds(value)) return value;

@@ -1,15 +1,16 @@
-import { readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { z } from "zod";
+import { isExtended } from "./level.ts";
 
 const folder = resolve("test/releases");
 
-/** Commits of the released versions; `scripts/record-release.ts` records what their users have. */
-export const releases: readonly string[] = readdirSync(folder, { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
-  .map(({ name }) => name);
+/** Commits of the released versions, oldest first; `scripts/record-release.ts` records what their users have. */
+export const releases: readonly string[] = ["d17dadc", "23658ce", "10a61c3", "20dcbb3"];
+
+/** Releases whose stored data is opened with real programs. The fixed set opens only that of the latest release. */
+export const releasesToOpen: readonly string[] = isExtended ? releases : releases.slice(-1);
 
 /** Path of what was recorded of a release. */
 export const recordedPath = (release: string, ...path: string[]): string => join(folder, release, ...path);

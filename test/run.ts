@@ -1,0 +1,102 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Command, InvalidArgumentError, Option } from "commander";
+import { OrreryHome } from "../toolchain/home.ts";
+import { withLock } from "../toolchain/lock.ts";
+import { type SuiteName, suiteNames, suiteOf } from "./suites.ts";
+import { changedFiles, suitesFor } from "./support/changed.ts";
+import { enduranceSeed, type Level, levels, variables } from "./support/level.ts";
+import { runSuite } from "./support/suite-process.ts";
+import { readTally, tallyText, tallyVariable, withSkipFailures } from "./support/tally.ts";
+import { shareTestHome } from "./support/test-home.ts";
+
+/** The runner behind `npm test`, `npm run test:all`, `npm run test:changed` and `.ci/run`. */
+interface Options {
+  readonly level: Level;
+  readonly except?: readonly SuiteName[];
+  readonly changed?: true;
+  readonly since?: string;
+  readonly fullLength?: true;
+  readonly seed: number;
+  readonly list?: true;
+}
+
+const print = (text: string): void => void process.stdout.write(`${text}\n`);
+
+const command = new Command("npm run test:all --")
+  .description("Runs test suites one at a time on one cluster, and prints the time of each.")
+  .argument("[suites...]", `suites to run: ${suiteNames.join(", ")} (default: all of the level)`, addSuites)
+  .addOption(new Option("--level <level>", "run only the tests of this level").choices(levels).default("all"))
+  .option("--except <suites>", "comma-separated suites to leave out", addSuites)
+  .option("--changed", "run only the suites that cover the changed files")
+  .addOption(
+    new Option("--since <commit>", "compare with this commit instead of origin/main").implies({ changed: true }),
+  )
+  .option("--full-length", "run endurance suites at their full length, which takes hours")
+  .option("--seed <number>", "seed of the endurance suites", parseSeed, enduranceSeed)
+  .option("--list", "print the selected suites and run nothing")
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 3))
+  .parse();
+
+const options = command.opts<Options>();
+const selected = await select(command.processedArgs[0] ?? []);
+if (options.list) {
+  for (const name of selected) print(name);
+} else if (selected.length === 0) {
+  if (!options.changed) command.error("error: the options select no suite.");
+  print("No changed file selects a suite, so no test ran. Use --since <commit> to include earlier commits.");
+} else {
+  // Two test runs on one machine would make each other's measurements invalid.
+  const onWait = (holder: string) => print(`Waiting for the tests of ${holder}.`);
+  await withLock(join(OrreryHome.fromEnvironment().locks, "tests"), () => runAll(selected), { onWait });
+}
+
+function addSuites(text: string, previous: readonly SuiteName[] = []): SuiteName[] {
+  const names = text.split(",").map((name) => {
+    const suite = suiteNames.find((known) => known === name);
+    if (suite === undefined) throw new InvalidArgumentError(`The suites are ${suiteNames.join(", ")}.`);
+    return suite;
+  });
+  return [...previous, ...names];
+}
+
+function parseSeed(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError("Use a whole number of at most nine digits.");
+  return Number(text);
+}
+
+async function select(named: readonly SuiteName[]): Promise<SuiteName[]> {
+  const isInLevel = (name: SuiteName) => levels.indexOf(suiteOf(name).level) <= levels.indexOf(options.level);
+  const outside = named.filter((name) => !isInLevel(name));
+  if (outside.length > 0) command.error(`error: level ${options.level} does not include ${outside.join(", ")}.`);
+  const cannotCompare = (error: Error) => command.error(`error: cannot list the changed files: ${error.message}`);
+  const candidates = options.changed ? suitesFor(await changedFiles(options.since).catch(cannotCompare)) : suiteNames;
+  return candidates.filter(
+    (name) => isInLevel(name) && (named.length === 0 || named.includes(name)) && !options.except?.includes(name),
+  );
+}
+
+async function runAll(names: readonly SuiteName[]): Promise<void> {
+  process.env[variables.level] = options.level;
+  process.env[variables.seed] = String(options.seed);
+  if (options.fullLength) process.env[variables.fullLength] = "1";
+  const interrupt = new AbortController();
+  for (const kind of ["SIGINT", "SIGTERM"] as const) process.on(kind, () => interrupt.abort());
+  const folder = mkdtempSync(join(tmpdir(), "orrery-tests-"));
+  const file = process.env[tallyVariable] ?? join(folder, "tally");
+  const home = await shareTestHome();
+  try {
+    for (const [index, name] of names.entries()) {
+      const seed = suiteOf(name).isEndurance ? `, --seed ${options.seed}` : "";
+      if (!interrupt.signal.aborted) print(`\n== ${name} (${index + 1} of ${names.length}${seed})`);
+      await runSuite({ name, args: ["--project", name], tally: file, interrupt: interrupt.signal });
+    }
+  } finally {
+    await home.end();
+  }
+  const tally = withSkipFailures(readTally(file), process.env.ORRERY_REQUIRE_CLUSTER === "1");
+  rmSync(folder, { recursive: true });
+  process.stdout.write(`\n${tallyText(tally)}`);
+  process.exitCode = tally.failures.length > 0 ? 1 : 0;
+}
