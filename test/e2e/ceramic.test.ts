@@ -268,6 +268,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
   });
 
   test("a second preview shows no change, and destroy leaves nothing", async () => {
+    await up(2); // removes the resources of the last run
     const preview = await orrery(["preview", file, "--json"], env);
     expect(JSON.parse(preview.stdout)).toMatchObject({ cluster: true, changes: 0 });
     const outcome = await orrery(["destroy", file], env);
