@@ -1,3 +1,5 @@
+import { availableParallelism, tmpdir } from "node:os";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { suiteNames, suiteOf } from "./test/suites.ts";
 
@@ -18,7 +20,10 @@ export default defineConfig({
           sequence: { groupOrder: order },
           globalSetup: setup.map((what) => `./test/support/${what}-setup.ts`),
           isolate: false, // loading the project's modules for each file took a third of the time
-          maxWorkers: isUnit ? "100%" : concurrency, // the default leaves one processor free
+          // Many unit tests wait for child processes, so one additional worker keeps the processors busy.
+          maxWorkers: isUnit ? availableParallelism() + 1 : concurrency,
+          // Child processes share the compile cache of cli/orrery.js instead of compiling the same modules again.
+          env: { NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? join(tmpdir(), "orrery-compile-cache") },
           // The limits detect hangs. They leave time to compile a system and to repeat its run on a slow machine.
           testTimeout: isUnit ? 120_000 : 1_500_000,
           hookTimeout: isUnit ? 120_000 : 1_500_000,

@@ -38,7 +38,7 @@ export class Program {
   /** @param checkout Folder of the project. */
   constructor(file: string, environment: Readonly<Record<string, string>>, checkout: string) {
     this.#child = spawn(process.execPath, [join(checkout, "workloads", file)], {
-      env: { PATH: process.env.PATH ?? "", ...environment },
+      env: { PATH: process.env.PATH ?? "", NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE, ...environment },
       stdio: ["ignore", "pipe", "pipe"],
     });
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
