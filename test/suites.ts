@@ -8,7 +8,7 @@ export interface Suite {
   readonly include: readonly string[];
   /** The suite needs the shared cluster, a browser, or both; see test/support/*-setup.ts. */
   readonly setup?: readonly ("cluster" | "browser")[];
-  /** Number of files that run concurrently; default 1. Only for tests that mostly wait and judge no run. */
+  /** Number of files that run concurrently; default 1. Only for tests that judge no run. */
   readonly concurrency?: number;
   /** The suite runs a short slice with a daily seed, and its full length with `--full-length`. */
   readonly isEndurance?: true;
@@ -37,7 +37,8 @@ export const suites = {
     covers: [
       ...system("kv"),
       ...["nodes/kv", "nodes/shared", "workloads/core", "workloads/conductor", "workloads/*.ts", "components/*.ts"],
-      ...["components/kubernetes", "components/workload", "stacks", "cli", "local", "analysis/checks"],
+      ...["components/kubernetes", "components/workload", "stacks", "cli", "local"],
+      ...["schema/*.ts", "schema/systems/{index,system}.ts", "analysis/*.ts", "analysis/{checks,metrics,results}"],
     ],
   },
 
@@ -79,6 +80,7 @@ export const suites = {
     level: "ci",
     include: [...e2e("releases"), ...integration("released-chain", "released-documents")],
     setup: ["cluster"],
+    concurrency: 2,
     covers: [
       ...["test/releases", "components/kubernetes", "components/kv", "nodes/kv/src/store", "cli/stack", "stacks"],
       ...["nodes/quorum/go.mod", "images/ceramic", "toolchain/kubo"],
@@ -95,6 +97,7 @@ export const suites = {
     level: "ci",
     include: ["test/browser/*.test.ts"],
     setup: ["browser"],
+    concurrency: 2,
     covers: ["analysis/report", "cli/ui", "nodes/racecourse"],
   },
   /** Tests and linters of the Rust and Go code, and the linter of the workflows. */

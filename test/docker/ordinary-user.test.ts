@@ -59,8 +59,11 @@ describe("a user with Node.js and Docker", () => {
 
   test("another run takes the cluster and the images that are there, and nothing is left in the end", async () => {
     const args = ["cli/orrery.js", "run", "examples/kv.yaml", "--target", "kind", "--destroy", "--json"];
-    const again = await measure(async () => parseRun(await asUser("node", ...args)));
-    expect(again.stderr).not.toContain("build image");
+    const again = await measure(async () => {
+      const outcome = await asUser("node", ...args);
+      expect(outcome.stderr).not.toContain("build image");
+      return parseRun(outcome);
+    });
     expect(await asUser("node", "cli/orrery.js", "kind", "down")).toMatchObject({ code: 0 });
     expect(await asUser("docker", "ps", "--all", "--quiet")).toMatchObject({ code: 0, stdout: "" });
     expectVerdict(again, "pass");

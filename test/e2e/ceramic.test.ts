@@ -62,8 +62,11 @@ const windowOf = (scenario: (typeof scenarios)[number] | "ipfs-rpc"): object => 
     parameters: { ...parameters, authors: 1 },
   };
 };
+/** Authors do not fail over, so about half of the operations fail while one of the two peers is down. */
 const killed = `faults:
   - {at: 2s, kind: kill, target: {ordinals: [1]}}
+objectives:
+  - {metric: success_ratio, min: 0.2}
 `;
 const slowed = `faults:
   - {at: 0s, for: 20s, kind: slow, cpu: 100m, target: {ordinals: [1]}}
@@ -265,15 +268,14 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
       ]);
       for (const ordinal of [0, 1]) expect(await contents(ordinal)).toEqual(written);
     });
-  });
 
-  test("a second preview shows no change, and destroy leaves nothing", async () => {
-    await up(2); // removes the resources of the last run
-    const preview = await orrery(["preview", file, "--json"], env);
-    expect(JSON.parse(preview.stdout)).toMatchObject({ cluster: true, changes: 0 });
-    const outcome = await orrery(["destroy", file], env);
-    expect(outcome.code, outcome.stderr).toBe(0);
-    const namespaces = await api().listNamespace();
-    expect(namespaces.items.map((item) => item.metadata?.name)).not.toContain(namespace);
+    test("a second preview shows no change, and destroy leaves nothing", async () => {
+      const preview = await orrery(["preview", file, "--json"], env);
+      expect(JSON.parse(preview.stdout)).toMatchObject({ cluster: true, changes: 0 });
+      const outcome = await orrery(["destroy", file], env);
+      expect(outcome.code, outcome.stderr).toBe(0);
+      const namespaces = await api().listNamespace();
+      expect(namespaces.items.map((item) => item.metadata?.name)).not.toContain(namespace);
+    });
   });
 });

@@ -16,6 +16,8 @@ import { cluster } from "../support/cluster.ts";
 import { clusterProcesses } from "../support/cluster-processes.ts";
 import { enduranceSeed, isFullLength } from "../support/level.ts";
 import { podProcesses } from "../support/pod-processes.ts";
+import { runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
 
 /** Whatever is killed at whatever moment: no result is wrong, no data is lost, and the next command goes through. */
 const moments = Number(process.env.CRASHES ?? (isFullLength ? 100 : 8));
@@ -159,7 +161,10 @@ describe.skipIf(!cluster.available)("crashes", () => {
       verdicts.set(summary.verdict, (verdicts.get(summary.verdict) ?? 0) + 1);
     }
     console.table(Object.fromEntries(verdicts));
+    // Every run so far may have been invalid, so an undisturbed run has to show that the network still works.
+    const undisturbed = await runExperiment([file, "--results", results], env);
     await removeStack(file, env);
+    expectVerdict(undisturbed, "pass");
   });
 
   test("a power failure of the whole cluster", { timeout: hourMs }, async () => {

@@ -70,7 +70,7 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
     while (!(await runs())) {
       if (await Promise.race([ended, sleep(500, false)])) return; // The command failed early, and its output has the cause.
     }
-    await sleep(8_000);
+    await sleep(12_000);
     await api.deleteNamespacedPod({ namespace, name: "dht-database-0" });
   }
 

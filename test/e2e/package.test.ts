@@ -37,7 +37,7 @@ describe.skipIf(!cluster.available)("installed in a project of one's own", () =>
     const experiment = join(folder, place, "kv.yaml");
     await writeFile(experiment, (await readFile(experiment, "utf8")).replace("name: kv\n", `name: ${name}\n`));
     const small = ["network.storage=64Mi", "network.cpu=50m", "workload.arrival.rate=10/s", "workload.workers=1"];
-    const patient = ["workload.phases.measure=8s", "workload.timeout=60s", "workload.phases.cooldown=60s"];
+    const patient = ["workload.phases.measure=8s", "workload.timeout=60s"];
     const values = [...small, ...patient, "faults=[]", "objectives=[{metric: lost_writes, max: 0}]"];
     const args = values.flatMap((value) => ["--set", value]);
     await expectPassingRun(place, "kv.yaml", ...args);

@@ -22,7 +22,7 @@ network: {system: quorum, consensus: qbft, nodes: 4, accounts: 8, cpu: 50m, memo
 workload:
   operations: {transfer: 1, contract_call: 1}
   arrival: {rate: 10/s}
-  phases: {warmup: 2s, measure: 40s, cooldown: 30s}
+  phases: {warmup: 2s, measure: 40s, cooldown: 10s}
   timeout: 60s
 faults: [{at: 5s, for: 12s, kind: pause, target: {role: validator, count: 2}}]
 objectives:

@@ -70,7 +70,7 @@ describe.skipIf(!cluster.available)("a key-value store that is upgraded while it
       { at: "4s", upgrade: { image: next, members: 1 } },
       { at: "16s", upgrade: { image: next } },
     ];
-    const run = await runOf(experiment(actions, "50s", [{ at: "12s", kind: "kill", target: { role: "leader" } }]));
+    const run = await runOf(experiment(actions, "42s", [{ at: "12s", kind: "kill", target: { role: "leader" } }]));
     expectVerdict(run, "pass");
     const { summary } = run;
     expect(summary.faults.map(({ kind }) => kind)).toEqual(["kill", "upgrade", "upgrade"]);

@@ -16,7 +16,8 @@ test("new Rust and Go files pass clippy, rustfmt, go vet and gofmt", async () =>
   expect(findings.map(({ file, tool, message }) => `${file}: ${tool}: ${message}`)).toEqual([]);
 });
 
-test("a deleted file is removed from the exempt list, so that a new file of that name is linted", () => {
+test("the exempt list does not grow, and names no deleted file whose name a new file could take", () => {
+  expect(exempt.length).toBeLessThanOrEqual(215);
   expect(exempt.filter((file) => !existsSync(file))).toEqual([]);
 });
 

@@ -25,7 +25,7 @@ function tallyOf(modules: readonly TestModule[], unhandledErrors: Errors): Tally
     [...module.children.allTests()].map((test) => ({
       name: `${fileOf(module)}: ${test.fullName}`,
       result: test.result(),
-      wasRetried: test.diagnostic()?.flaky === true,
+      repeatedFor: test.diagnostic()?.flaky === true ? "The first attempt failed." : test.meta().discarded,
     })),
   );
   const hooks = modules.flatMap((module) => [
@@ -47,7 +47,7 @@ function tallyOf(modules: readonly TestModule[], unhandledErrors: Errors): Tally
     skips: tests.flatMap(({ name, result }) =>
       result.state === "skipped" ? { name, reason: result.note ?? "not selected, or a prerequisite is missing" } : [],
     ),
-    retried: tests.flatMap(({ name, wasRetried }) => (wasRetried ? name : [])),
+    retried: tests.flatMap(({ name, repeatedFor }) => (repeatedFor === undefined ? [] : `${name}: ${repeatedFor}`)),
     files: modules.map((module) => ({
       name: fileOf(module),
       ms: module.diagnostic().collectDuration + module.diagnostic().duration,

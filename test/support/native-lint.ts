@@ -110,7 +110,8 @@ async function gofmt(root: string, files: readonly string[]): Promise<Finding[]>
 
 async function vet(root: string, folder: string): Promise<Finding[]> {
   const cwd = join(root, folder);
-  const outcome = await execute("go", ["vet", "."], { cwd, env: goEnvironment });
+  // With -trimpath, Go replays cached findings of an identical package, with the paths of the checkout that it came from.
+  const outcome = await execute("go", ["vet", "-trimpath=false", "."], { cwd, env: goEnvironment });
   const findings = [...outcome.stderr.matchAll(/^(\S+\.go):\d+:\d+: .*$/gm)].map(([message, file = ""]) => ({
     file: relative(root, resolve(cwd, file)),
     tool: "go vet" as const,

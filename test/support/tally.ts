@@ -12,7 +12,7 @@ export interface Tally {
   /** Name and messages of each failed test. */
   readonly failures: readonly string[];
   readonly skips: readonly { readonly name: string; readonly reason: string }[];
-  /** Names of the tests that passed only when they were retried. */
+  /** Name and cause of each test that was retried, or whose run was repeated. */
   readonly retried: readonly string[];
   readonly files: readonly Timed[];
   readonly suites: readonly Timed[];
@@ -81,7 +81,7 @@ export function tallyText({ passed, failures, skips, retried, files, suites }: T
     ...failures.map((failure) => `failed: ${failure}\n`),
     ...listed.map(({ name, reason }) => `skipped: ${name}: ${reason}`),
     ...(listed.length < skips.length ? [`skipped: ${skips.length - listed.length} more`] : []),
-    ...retried.map((name) => `passed when retried: ${name}`),
+    ...retried.map((text) => `repeated: ${text}`),
     ...table("slowest files:", files.toSorted((one, other) => other.ms - one.ms).slice(0, 10)),
     ...table("suites:", suites.length > 1 ? [...suites, total] : suites),
     `${passed} passed, ${failures.length} failed, ${skips.length} skipped`,

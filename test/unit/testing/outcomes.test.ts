@@ -47,6 +47,13 @@ test("a test passes only with the verdict that it expects, and only a run that t
     "pass: busy fail",
     "fail: pass fail",
   ]);
+  expect(tally.retried.map(caseOf)).toEqual([
+    "pass: busy pass: No CPU.",
+    "fail: busy fail: No CPU.",
+    "pass: busy busy pass: No CPU.",
+    "fail: busy busy fail: No CPU.",
+    "pass: busy fail: No CPU.",
+  ]);
   expect(tally.suites).toEqual([{ name: "sample", ms: expect.any(Number) }]);
 });
 
