@@ -4,7 +4,7 @@ import type { Objective } from "../schema/objectives.ts";
 import type { ObjectiveResult } from "../schema/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import type { WholeRun } from "./measured-run.ts";
-import { countedAsLost, durabilityOf } from "./metrics/durability.ts";
+import { excessiveLosses } from "./metrics/durability.ts";
 import { worstValue } from "./metrics/expressions.ts";
 import type { LatencyMetric } from "./metrics/measured.ts";
 import { ownValue } from "./metrics/own.ts";
@@ -24,8 +24,7 @@ export function judgeObjectives(
     const reason =
       value === null
         ? whyNoValue(objective, run)
-        : (whyMissed(objective, value) ??
-          (run === null ? undefined : (whyMissing(objective, run) ?? whyEmpty(metric, run))));
+        : (whyMissed(objective, value) ?? (run === null ? undefined : whyEmpty(metric, run)));
     return {
       metric,
       kind,
@@ -37,6 +36,10 @@ export function judgeObjectives(
     };
   });
 }
+
+/** True if something was counted more often than its objective allows. A slow driver cannot cause that. */
+export const isCountExceeded = ({ kind, value, max = Number.POSITIVE_INFINITY }: ObjectiveResult): boolean =>
+  kind === "count" && value !== null && value > max;
 
 /** Two objectives may judge one expression, each by its own worst value. */
 function judgedValue(objective: Objective, metrics: Metrics, run: WholeRun | null): number | null {
@@ -57,14 +60,14 @@ function whyMissed({ kind, min, max }: Objective, value: number): string | undef
     : undefined;
 }
 
-/** An objective on lost writes is missed by those that only some members lack, too. */
-function whyMissing({ metric, max = Number.POSITIVE_INFINITY }: Objective, run: WholeRun): string | undefined {
-  const { metrics, experiment } = run;
-  const found = durabilityOf(run.workers);
-  return metric === "lost_writes" && found !== null && countedAsLost(metrics, systemOf(experiment.network)) > max
-    ? lossText(found)
-    : undefined;
-}
+/** Returns a missed objective for lost or missing writes that no written objective judges. */
+export const impliedLosses = (run: WholeRun): ObjectiveResult[] =>
+  excessiveLosses(run)
+    .filter(({ isImplied }) => isImplied)
+    .map(({ metric, value, found }) => {
+      const reason = `${lossText(found)}; to allow that, add an objective on ${metric}`;
+      return { metric, kind: "count", max: 0, value, met: false, implied: true, reason };
+    });
 
 function whyNoValue({ metric, promql, log }: Objective, run: WholeRun | null): string {
   if (run === null) {

@@ -17,7 +17,7 @@ import { checkHistories } from "./history/check.ts";
 import { historyResult, historySummary } from "./history/words.ts";
 import type { WholeRun } from "./measured-run.ts";
 import { cutsOf } from "./metrics/cut-off.ts";
-import { countedAsLost, durabilityOf } from "./metrics/durability.ts";
+import { durabilityOf } from "./metrics/durability.ts";
 import { faultEffects } from "./metrics/effects.ts";
 import { collectWrites, failovers, unknownFailover } from "./metrics/failover.ts";
 import { longestHalt } from "./metrics/halt.ts";
@@ -32,9 +32,8 @@ import { dueFrom } from "./metrics/rows.ts";
 import { boundedMetrics, type Metrics, metricsOf } from "./metrics/run-metrics.ts";
 import { failingOperations, failingResults } from "./metrics/success.ts";
 import { writesOf } from "./metrics/writes.ts";
-import { judgeObjectives } from "./objectives.ts";
+import { impliedLosses, judgeObjectives } from "./objectives.ts";
 import { formatMs } from "./report/format.ts";
-import { lossText } from "./report/lost-writes.ts";
 import { type RunData, readRun, type WorkerData } from "./results/read.ts";
 import { writeAtomically } from "./write-atomically.ts";
 
@@ -115,11 +114,12 @@ function disturbances(
   const { spec, workers, replication, measureFromMs } = run;
   const { faults } = run.conductor;
   const judged = collectWrites(workers, servedOperations(Object.keys(spec.operations), writes));
-  const found = failovers(judged, faults, measureFromMs, cutsOf(faults, spec));
+  const halt = longestHalt(dueFrom(judged, measureFromMs));
+  const found = failovers(judged, faults, measureFromMs, cutsOf(faults, spec), halt);
   return {
     failovers: found,
     effects: faultEffects(faults, judged, workers, found, replication),
-    halt: longestHalt(dueFrom(judged, measureFromMs)),
+    halt,
   };
 }
 
@@ -188,12 +188,13 @@ function disturbanceOf(whole: WholeRun | null, position: number) {
 }
 
 /**
- * The objectives and three that nobody has to write: a promise of linearizability was kept, no member ended by itself, and,
- * where all others are met, most of each operation succeeded.
+ * Judges the written objectives and the implied ones: no write is lost or missing, histories are linearizable where that is promised,
+ * no member crashes, and, if all others are met, most requests of each operation succeed.
  */
 function judged(objectives: readonly Objective[], whole: WholeRun | null): ObjectiveResult[] {
   const metrics = whole?.metrics ?? {};
-  const results = [...judgeObjectives(objectives, metrics, whole), ...(whole === null ? [] : unwantedRestarts(whole))];
+  const implied = whole === null ? [] : [...impliedLosses(whole), ...unwantedRestarts(whole)];
+  const results = [...judgeObjectives(objectives, metrics, whole), ...implied];
   if (whole?.histories?.violation !== undefined) {
     return [...results.filter(({ metric }) => metric !== "linearizable"), historyResult(whole.histories, whole)];
   }
@@ -218,7 +219,6 @@ function clockOf({ index, result }: WorkerData): NonNullable<Summary["clocks"]>[
 function remarksOn({ experiment, spec, workers }: RunData, whole: WholeRun | null): Reason[] {
   const remarks: Reason[] = [];
   const add = (check: string, text: string, fix: string): void => void remarks.push({ check, text, fix });
-  const isJudged = (name: string): boolean => experiment?.objectives.some(({ metric }) => metric === name) === true;
   if (experiment?.objectives.length === 0) {
     const text =
       "The experiment has no objectives, so the verdict says only that the run is valid and that most operations succeeded.";
@@ -228,22 +228,6 @@ function remarksOn({ experiment, spec, workers }: RunData, whole: WholeRun | nul
   if (overruled > 0) {
     const text = `${overruled} acknowledged writes were set aside by the system's own rules for conflicts; they do not count as lost.`;
     add("overruled-writes", text, "See workloads/<system>/README.md for when that happens.");
-  }
-  const found = durabilityOf(workers);
-  const { lost = 0, missing = 0 } = found ?? {};
-  const readBack = `Of the acknowledged writes that were read back, ${found === null ? "" : lossText(found)}`;
-  if (lost + missing > 0 && !isJudged("lost_writes")) {
-    add(
-      "lost-writes",
-      `${readBack}, and no objective judges that.`,
-      "Add the objective {metric: lost_writes, max: 0}.",
-    );
-  }
-  const isOfLostAlone =
-    experiment !== null && countedAsLost({ missing_writes: missing }, systemOf(experiment.network)) < missing;
-  if (isOfLostAlone && isJudged("lost_writes") && !isJudged("missing_writes")) {
-    const text = `${readBack}, and the objective on lost_writes judges lost ones alone, since all reads may be old.`;
-    add("missing-writes", text, "Add the objective {metric: missing_writes, max: 0}.");
   }
   if (spec?.arrival.kind === "closed") {
     const text =

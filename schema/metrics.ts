@@ -33,7 +33,7 @@ const runMetrics: Readonly<Record<string, RunMetric>> = {
   },
   gap: {
     kind: "duration",
-    text: "longest time without a successful operation while a fault or an action lasted",
+    text: "longest time during a fault or an action in which no operation succeeded, or no write although some were due",
     ofFaults: true,
     floor: 100,
   },

@@ -71,8 +71,8 @@ export const objectiveResultSchema = z.strictObject({
   /** The reason why it is not met; absent when it is. */
   reason: z.string().optional(),
   /**
-   * It need not be written: a promise of linearizability has to be kept, no member may end by itself, and where all others are met,
-   * most of each operation still has to succeed. Listed only when missed.
+   * The objective applies although the experiment does not list it: no write is lost or missing, promised linearizability holds, no
+   * member crashes, and most requests of each operation succeed. It is listed only when missed.
    */
   implied: z.literal(true).optional(),
 });
@@ -264,7 +264,7 @@ export const summarySchema = z.strictObject({
           /** Operations that were due, and of these the ones that failed. */
           operations: z.int(),
           failed: z.int(),
-          /** Longest time from one operation that succeeded to the next; absent in older summaries. */
+          /** Longest time in which no operation succeeded, or no write although some were due; absent in older summaries. */
           gap_ms: z.number().optional(),
           /** Of writes acknowledged meanwhile, until they showed at every member; absent where it was not observed. */
           replication_ms: spreadMs.optional(),

@@ -4,6 +4,7 @@ import type { ObjectiveResult, Summary } from "../../schema/summary.ts";
 import { wasShortOfCpu } from "../checks/machine.ts";
 import { proofText } from "../history/words.ts";
 import type { WholeRun } from "../measured-run.ts";
+import { isCountExceeded } from "../objectives.ts";
 import { formatMs, meantText } from "../report/format.ts";
 import { lossText } from "../report/lost-writes.ts";
 import { eachOperation } from "../results/events.ts";
@@ -130,12 +131,14 @@ function replacedAt({ members }: WholeRun["conductor"]["faults"][number], { cond
   return seen.length === 0 || seen.includes(undefined) ? undefined : Math.max(...seen.map((atMs) => atMs ?? 0));
 }
 
-/** Objectives of the file that a valid run missed. */
+/** Lists the written objectives that a valid run missed. On a busy machine, only counts above their limit are findings. */
 function missed({ verdict, objectives, warnings }: Summary): Broken[] {
-  if (verdict !== "fail" || warnings.some(({ machine }) => machine)) return [];
+  if (verdict !== "fail") return [];
+  const isBusy = warnings.some(({ machine }) => machine);
   const isOwn = ({ metric, implied }: ObjectiveResult) => implied !== true && !ownFindings.includes(metric);
   return objectives
     .filter((objective) => !objective.met && objective.value !== null && isOwn(objective))
+    .filter((objective) => !isBusy || isCountExceeded(objective))
     .map(({ metric, reason = "" }) => ({ what: fileName(metric), atMs: null, text: `${metric}: ${reason}` }));
 }
 

@@ -51,7 +51,7 @@ function checkOffered(spec: RunSpec, offered: number, found: Findings): void {
   const most = planned / thresholds.minOfferedShare + byChance + spec.workers;
   if (offered < least || offered > most) {
     const text = `${formatCount(offered)} operations were offered where the rate plans ${formatCount(planned)}.`;
-    found.failure(text, relieve);
+    found.failure(text, relieve, offered < least ? "machine" : undefined);
   }
 }
 

@@ -27,6 +27,7 @@ export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   const periods = linkPeriods(network, faults);
   const comparisons = periods.flatMap(compareLinks);
   const measureFromMs = (startAtMs ?? 0) + spec.phases.warmupMs;
+  for (const period of periods) checkCounted(period, measureFromMs, found);
   const changes: NamedChange[] = faults.flatMap(({ index, kind, applied, shape, links }) =>
     applied && shape !== undefined ? { name: faultName({ index, kind }), fault: index, shapes: [shape], links } : [],
   );
@@ -34,7 +35,9 @@ export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
     changes.push({ name: `the profile ${profile.name}`, ...profileChange(profile) });
   }
   checkAsked(comparisons, measureFromMs, found);
-  for (const change of changes) checkProven(change, comparisons, found);
+  if (periods.every(({ miscounted }) => miscounted.pods.length === 0)) {
+    for (const change of changes) checkProven(change, comparisons, found);
+  }
   for (const change of changes) checkReplacements(change, network, conductor, found);
   checkOthers(periods, measureFromMs, found);
   if (profile !== undefined) checkProfile(network, profile.name, measureFromMs, found);
@@ -50,6 +53,14 @@ function summaryOf(periods: readonly LinkPeriod[], comparisons: readonly Compari
     .filter(({ aspect }) => aspect === "delay")
     .flatMap(({ asked, readings: judged }) => judged.map(({ addedMs }) => Math.abs((addedMs ?? asked) - asked)));
   return `${formatCount(probes)} probes over ${plural(links, "link")} found what was asked for, delays to within ${formatMs(Math.max(0, ...farthest))} at the median.`;
+}
+
+/** Reports pods whose probe counts are incomplete. Their links are not judged, so a fault on these links is not proved. */
+function checkCounted(period: LinkPeriod, measureFromMs: number, found: Findings): void {
+  const { miscounted } = period;
+  if (miscounted.pods.length === 0) return;
+  const text = `${whenText(period, measureFromMs)}, the fault agent did not report all probes of ${miscounted.pods.join(", ")}, so the state of ${plural(miscounted.links, "link")} is unknown.`;
+  found.failure(text, fixes.quieter, "machine");
 }
 
 /** Finds links outside the tolerance; what is wrong in the same way in several stretches of the run is told once. */

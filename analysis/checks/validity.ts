@@ -1,7 +1,6 @@
 import type { CheckResult, Reason, Summary } from "../../schema/summary.ts";
-import { systemOf } from "../../schema/systems/index.ts";
 import type { Protocol, WholeRun } from "../measured-run.ts";
-import { countedAsLost } from "../metrics/durability.ts";
+import { excessiveLosses } from "../metrics/durability.ts";
 import { plural, sentence } from "../report/format.ts";
 import type { RunData } from "../results/read.ts";
 import { type Check, Findings } from "./check.ts";
@@ -70,15 +69,7 @@ export function judgeValidity(data: RunData, whole: WholeRun | null): Pick<Summa
  * A lost write, or a history that no order explains, speaks against the network whatever else was wrong with the run,
  * unless its files contradict each other.
  */
-function isProvenWrong({ objectives, metrics, histories, experiment }: WholeRun): boolean {
-  const boundOf = (name: string): number =>
-    objectives.find(({ metric }) => metric === name)?.max ?? Number.POSITIVE_INFINITY;
-  return (
-    countedAsLost(metrics, systemOf(experiment.network)) > boundOf("lost_writes") ||
-    (metrics.missing_writes ?? 0) > boundOf("missing_writes") ||
-    (histories?.violated ?? 0) > 0
-  );
-}
+const isProvenWrong = (run: WholeRun): boolean => excessiveLosses(run).length > 0 || (run.histories?.violated ?? 0) > 0;
 
 interface Judged {
   readonly result: CheckResult;

@@ -1,5 +1,6 @@
 import { lossToShow } from "../../schema/loss-sample.ts";
 import type { Summary } from "../../schema/summary.ts";
+import type { MeasuredRun } from "../measured-run.ts";
 import type { WorkerData } from "../results/read.ts";
 
 type Found = NonNullable<Summary["durability"]>;
@@ -68,13 +69,19 @@ export function shownLoss(kinds: readonly { readonly acknowledged: number; reado
   return 1;
 }
 
+/** The metrics that count writes which members lack, with the field of the summary that holds each. */
+const lossMetrics = { lost_writes: "lost", missing_writes: "missing" } as const;
+
 /**
- * Writes that count against an objective on `lost_writes`: those that only some members lack, too. Where all reads may be old,
- * a member that lacks a write breaks no promise.
+ * Lists the metrics of lost and missing writes that exceed their limit. The limit is zero unless an objective on that metric sets
+ * another.
  */
-export function countedAsLost(
-  { lost_writes: lost = 0, missing_writes: missing = 0 }: Readonly<Record<string, number>>,
-  { judged }: { readonly judged?: { readonly linearizable?: readonly string[] } },
-): number {
-  return judged?.linearizable?.length === 0 ? lost : lost + missing;
+export function excessiveLosses({ workers, objectives }: Pick<MeasuredRun, "workers" | "objectives">) {
+  const found = durabilityOf(workers);
+  return Object.entries(lossMetrics).flatMap(([metric, field]) => {
+    const written = objectives.filter((objective) => objective.metric === metric);
+    const limit = written.length === 0 ? 0 : Math.min(...written.map(({ max = Number.POSITIVE_INFINITY }) => max));
+    const value = found?.[field] ?? 0;
+    return found !== null && value > limit ? { metric, value, found, isImplied: written.length === 0 } : [];
+  });
 }

@@ -4,6 +4,7 @@ import type { Summary } from "../../schema/summary.ts";
 import { eachOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
 import { type Failover, failoverOf, openAt, unknownFailover, type Write } from "./failover.ts";
+import { type Halt, waitsOf } from "./halt.ts";
 import { joined, longestGap, Numbers } from "./numbers.ts";
 import { type Replication, spreadToAll } from "./replication.ts";
 import type { Rows } from "./rows.ts";
@@ -32,6 +33,7 @@ export function faultEffects(
   if (known.length === 0) return spans.map(() => null);
   const periods = periodsOf(workers, known);
   const open = openAt(writes);
+  const waits = waitsOf(writes);
   return spans.map((span, position) => {
     if (span === null) return null;
     const { fromMs, toMs } = span;
@@ -42,7 +44,7 @@ export function faultEffects(
     const recovery = isWatched ? failoverOf(open(toMs), toMs, nextMs, thresholdMs) : unknownFailover;
     return {
       lasted_ms: toMs - fromMs,
-      ...meanwhile(periods, span),
+      ...meanwhile(periods, waits, span),
       ...(replicated && { replication_ms: { ...spreadToAll(replicated).percentiles } }),
       recovery: { state: recovery.state, ms: recovery.failoverMs },
     };
@@ -59,16 +61,22 @@ interface Period extends Stretch {
   readonly answered: Numbers | undefined;
 }
 
-/** Operations while a fault lasted, and the longest time without a success that the fault had a part in. */
-function meanwhile(periods: readonly Period[], { fromMs, toMs }: Stretch) {
+/**
+ * Counts the operations during a fault, and finds the longest gap that overlaps the fault.
+ *
+ * @param waits Periods without an acknowledged write. They are gaps even if reads succeeded.
+ */
+function meanwhile(periods: readonly Period[], waits: readonly Halt[], { fromMs, toMs }: Stretch) {
   const during = periods.filter((period) => period.fromMs >= fromMs && period.toMs <= toMs);
   const before = Math.max(...periods.filter((period) => period.toMs <= fromMs).map(({ lastMs }) => lastMs));
   const after = Math.min(...periods.filter((period) => period.fromMs >= toMs).map(({ firstMs }) => firstMs));
   const ends = new Float64Array([before, after].filter(Number.isFinite));
+  const silentMs = longestGap(joined([ends, ...during.flatMap(({ answered }) => answered?.all ?? [])]));
+  const overlapping = waits.filter((wait) => wait.fromMs < toMs && wait.fromMs + wait.forMs > fromMs);
   return {
     operations: during.reduce((sum, { due }) => sum + due, 0),
     failed: during.reduce((sum, { failed }) => sum + failed, 0),
-    gap_ms: longestGap(joined([ends, ...during.flatMap(({ answered }) => answered?.all ?? [])])),
+    gap_ms: overlapping.reduce((longest, { forMs }) => Math.max(longest, forMs), silentMs),
   };
 }
 

@@ -1,5 +1,5 @@
 import { failoverNeeds } from "../../schema/judged-operations.ts";
-import type { FaultEvidence } from "../../schema/run.ts";
+import { endOfFault, type FaultEvidence } from "../../schema/run.ts";
 import { LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
 import { type Cut, type SentWrite, writesOfMajority } from "./cut-off.ts";
@@ -17,6 +17,10 @@ import { dueFrom, type Rows, rowsOf, sortedBy } from "./rows.ts";
  * after the last disturbed one of that stretch. Not to the end of the last disturbed write: one caught by the fault may
  * hang in its client for as long as its time-out while new ones are long being served, and one held back and answered
  * in the end is followed by others answered at the same moment.
+ *
+ * Two rules keep a latency spike from being reported as an outage. A single late write is ignored if other writes were served on
+ * time before it, after the fault, and while it waited. Late writes that follow `quietMs` of normal service and wait less than `quietMs` in total count with the time
+ * that they waited, not with the time since the fault.
  */
 export const failoverRules = {
   /** Slower than this many times the p99 before the fault ... */
@@ -66,6 +70,8 @@ export const unknownFailover: RunFailover = {
 interface Stretch {
   readonly writes: readonly Write[];
   readonly wholeAtMs: number;
+  /** A write that was due after the act was served on time before this stretch started. */
+  readonly followsService: boolean;
 }
 
 /**
@@ -75,25 +81,50 @@ interface Stretch {
  * @param actedAtMs When the fault acted.
  * @param nextActMs When the next fault acted; infinity when there is none. What sets in after it is not this fault's.
  * @param thresholdMs Latency above which a write counts as disturbed.
+ * @param onsetMs Time after the act in which a disturbance has to start.
  */
 export function failoverOf(
   writes: Iterable<Write>,
   actedAtMs: number,
   nextActMs: number,
   thresholdMs: number,
+  onsetMs: number = failoverNeeds.onsetMs,
 ): Failover {
-  const setInByMs = Math.min(actedAtMs + failoverNeeds.onsetMs, nextActMs);
-  const own = stretchesOf(writes, actedAtMs, setInByMs, thresholdMs);
-  const outages = own.filter(({ writes, wholeAtMs }) => !Number.isFinite(wholeAtMs) || writes.some(({ ok }) => !ok));
+  const setInByMs = Math.min(actedAtMs + onsetMs, nextActMs);
+  const all = stretchesOf(writes, actedAtMs, setInByMs, thresholdMs);
+  const own = all.filter((stretch) => !isOutlier(stretch));
+  const outages = own.filter(isOutage);
   const [longest] = (outages.length > 0 ? outages : own).sort((a, b) => lengthOf(b) - lengthOf(a));
   if (longest === undefined) {
-    return { state: "none", failoverMs: null, thresholdMs, failed: 0, delayed: 0 };
+    return { state: "none", failoverMs: null, thresholdMs, failed: 0, delayed: all.length };
   }
   const failed = longest.writes.filter((write) => !write.ok).length;
   const counts = { thresholdMs, failed, delayed: longest.writes.length - failed };
   return Number.isFinite(longest.wholeAtMs)
-    ? { state: "recovered", failoverMs: toMicroseconds(Math.max(0, longest.wholeAtMs - actedAtMs)), ...counts }
+    ? { state: "recovered", failoverMs: toMicroseconds(durationOf(longest, actedAtMs)), ...counts }
     : { state: "not-recovered", failoverMs: null, ...counts };
+}
+
+const isOutage = ({ writes, wholeAtMs }: Stretch): boolean =>
+  !Number.isFinite(wholeAtMs) || writes.some(({ ok }) => !ok);
+
+/** True for a single late write between writes that were served on time: the network was serving while it waited. */
+function isOutlier({ writes: [first, second], wholeAtMs, followsService }: Stretch): boolean {
+  return followsService && first?.ok === true && second === undefined && wholeAtMs < first.completedMs;
+}
+
+/** Returns the time from the act to the end of a stretch, or only the waiting time if the stretch is a brief, separate spike. */
+function durationOf(stretch: Stretch, actedAtMs: number): number {
+  const sinceActMs = Math.max(0, stretch.wholeAtMs - actedAtMs);
+  const [first] = stretch.writes;
+  if (first === undefined || isOutage(stretch) || first.intendedMs - actedAtMs <= failoverRules.quietMs)
+    return sinceActMs;
+  let [waitedMs, untilMs] = [0, first.intendedMs];
+  for (const { intendedMs, completedMs } of stretch.writes) {
+    waitedMs += Math.max(0, completedMs - Math.max(intendedMs, untilMs));
+    untilMs = Math.max(untilMs, completedMs);
+  }
+  return waitedMs < failoverRules.quietMs ? waitedMs : sinceActMs;
 }
 
 /** Rounds what a difference of instants since 1970 leaves beyond µs. */
@@ -108,6 +139,7 @@ function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number
   const stretches: Stretch[] = [];
   let current: Write[] = [];
   let wholeAtMs = Number.POSITIVE_INFINITY;
+  let followsService = false;
   for (const write of writes) {
     if (write.completedMs <= afterMs) continue;
     const last = current.at(-1);
@@ -121,16 +153,19 @@ function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number
     if (disturbed) {
       if (isOver) {
         if (isLate) break;
-        stretches.push({ writes: current, wholeAtMs });
+        stretches.push({ writes: current, wholeAtMs, followsService });
         current = [];
+        followsService = true;
       }
       current.push(write);
       wholeAtMs = Number.POSITIVE_INFINITY;
-    } else if (last !== undefined && write.intendedMs > last.intendedMs) {
+    } else if (last === undefined) {
+      followsService ||= write.intendedMs >= afterMs;
+    } else if (write.intendedMs > last.intendedMs) {
       wholeAtMs = Math.min(wholeAtMs, write.completedMs);
     }
   }
-  return current.length === 0 ? stretches : [...stretches, { writes: current, wholeAtMs }];
+  return current.length === 0 ? stretches : [...stretches, { writes: current, wholeAtMs, followsService }];
 }
 
 /** Makes a function that leaves out writes which were answered long before an instant: a fault needs no pass over all. */
@@ -183,12 +218,15 @@ export function collectWrites(workers: readonly WorkerData[], operations: readon
  *
  * @param writes Every write of the run, ordered by intended time.
  * @param cuts Times in which members were cut off: it is told from what the majority served then.
+ * @param halt The longest halt of the run. If it starts during a fault that caused no other disturbance, it is that fault's outage,
+ *   however long after the act it starts.
  */
 export function failovers(
   writes: Rows<SentWrite>,
   faults: readonly FaultEvidence[],
   measureFromMs: number,
   cuts: readonly Cut[],
+  halt?: { readonly fromMs: number },
 ): RunFailover[] {
   const acts = faults.flatMap((fault) => fault.actedAtMs ?? []).sort((a, b) => a - b);
   const [firstAct] = acts;
@@ -201,10 +239,16 @@ export function failovers(
   if (thresholdMs === undefined) return faults.map(() => unknownFailover);
   const all = openAt(writes);
   const served = cuts.length === 0 ? undefined : openAt(writesOfMajority(writes, cuts, thresholdMs));
-  return faults.map(({ actedAtMs }) => {
+  return faults.map((fault) => {
+    const { actedAtMs } = fault;
     if (actedAtMs === null) return unknownFailover;
     const next = acts.find((act) => act > actedAtMs) ?? Number.POSITIVE_INFINITY;
-    const clients = failoverOf(all(actedAtMs), actedAtMs, next, thresholdMs);
-    return served === undefined ? clients : { ...failoverOf(served(actedAtMs), actedAtMs, next, thresholdMs), clients };
+    const of = (open: typeof all): Failover => {
+      const found = failoverOf(open(actedAtMs), actedAtMs, next, thresholdMs);
+      if (found.state !== "none" || halt === undefined || halt.fromMs < actedAtMs) return found;
+      if (halt.fromMs > (endOfFault(fault) ?? Number.POSITIVE_INFINITY)) return found;
+      return failoverOf(open(actedAtMs), actedAtMs, next, thresholdMs, halt.fromMs - actedAtMs + thresholdMs);
+    };
+    return served === undefined ? of(all) : { ...of(served), clients: of(all) };
   });
 }

@@ -20,14 +20,10 @@ const haltRules = {
 } as const;
 
 /**
- * The longest halt. One begins with an acknowledgement, or with the first write that was due after it, and ends with the
- * next acknowledgement, or with the last write to be given up.
- *
- * @param writes ordered by intended time
- * @returns undefined when there was none
+ * Lists, in order of time, the periods in which writes were due and none was acknowledged. A period starts with an acknowledgement, or
+ * with the first write that was due after it. It ends with the next acknowledgement, or when the last write is given up.
  */
-export function longestHalt(writes: Rows<Write>): Halt | undefined {
-  if (!hasPause(writes)) return undefined;
+export function waitsOf(writes: Rows<Write>): Halt[] {
   const latestFirst = sortedBy(writes, ({ completedMs }) => -completedMs);
   const waits: Halt[] = [];
   let endMs = latestFirst.at(0)?.completedMs ?? 0;
@@ -43,7 +39,17 @@ export function longestHalt(writes: Rows<Write>): Halt | undefined {
     dueMs = Math.min(dueMs, intendedMs);
   }
   wait(dueMs);
-  waits.reverse();
+  return waits.reverse();
+}
+
+/**
+ * Returns the longest of these periods, or undefined if it is too short to be a halt.
+ *
+ * @param writes ordered by intended time
+ */
+export function longestHalt(writes: Rows<Write>): Halt | undefined {
+  if (!hasPause(writes)) return undefined;
+  const waits = waitsOf(writes);
   const longest = waits.reduce<Halt | undefined>(
     (best, one) => (one.forMs > (best?.forMs ?? 0) ? one : best),
     undefined,

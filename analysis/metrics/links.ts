@@ -25,6 +25,8 @@ export interface LinkPeriod {
   readonly readings: readonly LinkReading[];
   /** Links that were left alone are that much off their usual delay, at the median: the machine's part in all delays. */
   readonly wanderMs: number;
+  /** Pods whose probe counts are incomplete, and the number of links that `readings` omits for that reason. */
+  readonly miscounted: { readonly pods: readonly string[]; readonly links: number };
 }
 
 type Period = NetworkEvidence["periods"][number];
@@ -47,12 +49,27 @@ export function linkPeriods(network: NetworkEvidence, faults: readonly FaultEvid
     return { ...period, links: period.links.filter(({ from, to }) => !away.has(from) && !away.has(to)) };
   });
   return periods.map((period, index) => {
-    const readings = period.links.map((link) => readingOf(link, period, undisturbed(link, periods, index)));
+    const pods = miscountedPods(period);
+    const counted = period.links.filter(({ from, to }) => !pods.includes(from) && !pods.includes(to));
+    const miscounted = { pods, links: period.links.length - counted.length };
+    const readings = counted.map((link) => readingOf(link, period, undisturbed(link, periods, index)));
     const alone = readings.flatMap(({ link, addedMs }) => (link.shape === undefined ? (addedMs ?? []) : []));
     const { fromAtMs, toAtMs } = period;
     const wanderMs = alone.length === 0 ? 0 : Math.abs(median(alone));
-    return { fromAtMs, toAtMs, faults: period.faults, readings, wanderMs };
+    return { fromAtMs, toAtMs, faults: period.faults, readings, wanderMs, miscounted };
   });
+}
+
+/** A sender's last report can precede this many of its probes. */
+const unreportedProbes = 5;
+
+/**
+ * Finds pods from which more probes arrived than their agent reported as sent. The agent then stopped reporting for that pod, so its
+ * count of received probes is too low as well, and would look like packet loss.
+ */
+function miscountedPods({ links }: Period): string[] {
+  const senders = links.filter(({ sent, received }) => received > sent + unreportedProbes).map(({ from }) => from);
+  return [...new Set(senders)];
 }
 
 /** A member that a fault took from the others, and when it was back; null when that was not seen. */

@@ -1,5 +1,6 @@
 import { faultTraits } from "../../schema/faults.ts";
-import type { Summary } from "../../schema/summary.ts";
+import type { ObjectiveResult, Summary } from "../../schema/summary.ts";
+import { isCountExceeded } from "../objectives.ts";
 import { formatBounds, formatMetric, formatMs, formatRatio, plural } from "./format.ts";
 import { writesText } from "./lost-writes.ts";
 
@@ -30,33 +31,44 @@ function missed({ objectives }: Summary): string {
   return `${each.join("; ")}.`;
 }
 
-function afterFailure({ experiment, warnings, history, objectives, members }: Summary): string {
+function afterFailure({ experiment, run, warnings, history, objectives, members }: Summary): string {
   if (history?.proof) {
     return `On key ${history.proof.key} clients saw what no order of operations explains: the report draws it. A busy machine is no reason for that.`;
   }
-  if (objectives.some(({ metric, met, value }) => /^(lost|missing)_writes$/.test(metric) && !met && value !== null)) {
+  const exceeded = objectives.filter(isCountExceeded).map(({ metric }) => metric);
+  if (exceeded.some((metric) => /^(lost|missing)_writes$/.test(metric))) {
     return "A busy machine is no reason to lose an acknowledged write.";
   }
   const ended = members?.changes.find(({ by }) => by === "itself");
-  if (ended !== undefined && objectives.some(({ metric, met }) => metric === "restarts" && !met)) {
+  if (ended !== undefined && exceeded.includes("restarts")) {
     return `\`kubectl logs ${ended.pod} --previous -n orrery-${experiment}\` shows the last lines of the program that ended.`;
   }
+  const missed = objectives.filter(({ met }) => !met);
+  if (missed.some(({ metric }) => metric.startsWith("log /"))) {
+    return `\`orrery logs ${experiment}/${run}\` prints the members' logs.`;
+  }
+  if (!missed.every(({ kind }) => timedKinds.includes(kind))) return "The report shows the measured values.";
   const busy = warnings.find(({ machine }) => machine);
   return busy === undefined
     ? "The machine was not the reason: the drivers kept up. The report shows when operations failed or were slow."
     : `The machine may be the reason: ${lowerFirst(busy.text)} Run it again with less going on beside it.`;
 }
 
-function afterInvalid({ reasons, warnings, faults }: Summary): string[] {
+/** Kinds of metrics that the drivers time, and that a slow driver can therefore distort. */
+const timedKinds: readonly ObjectiveResult["kind"][] = ["duration", "rate", "ratio"];
+
+/** Names the machine only if it is the cause of every reason: on an idle machine, the run would be invalid for any other reason too. */
+function afterInvalid({ reasons, faults }: Summary): string[] {
   const isStopped = faults.some(({ kind, applied }) => kind === "upgrade" && !applied);
-  // busy or not, somebody did that, or a member did not serve with its new version
+  // A changed member or a failed upgrade usually causes the other reasons.
   const changed = reasons.find(({ check }) => check === "members" || (isStopped && check === "faults"));
-  const first = changed ?? reasons[0];
-  const busy = changed === undefined ? [...reasons, ...warnings].find(({ machine }) => machine) : undefined;
-  const why = busy ?? first;
+  const other = changed ?? reasons.find(({ machine }) => !machine);
+  const busy = reasons.find(({ machine }) => machine);
+  const why = other ?? busy;
   return [
-    `this run says nothing about the network, because ${busy === undefined ? "it was not measured as planned" : "the machine was too busy to measure it"}.`,
+    `this run says nothing about the network, because ${why === busy ? "the machine was too busy to measure it" : "it was not measured as planned"}.`,
     ...(why === undefined ? [] : [why.text, why.fix]),
+    ...(busy === undefined || why === busy ? [] : [`The machine was also too busy: ${lowerFirst(busy.text)}`]),
   ];
 }
 
@@ -98,12 +110,21 @@ function disturbance(fault: Fault, { started, phases }: Summary): string {
     case "none":
       return `${deed}; ${subject} went on without a pause${isDisturbed(fault.clients) ? ", but for members that were cut off" : ""}`;
     case "recovered":
-      return `${deed}; ${subject} answered again after ${formatMs(fault.failover_ms ?? 0)}${everywhere(fault)}`;
+      return `${deed}; ${subject} ${recovery(fault)}${everywhere(fault)}`;
     case "not-recovered":
       return `${deed}; ${elected ? "the network elected another, but" : "the network"} had not recovered when the run ended`;
     case "unknown":
       return deed;
   }
+}
+
+/** Describes a recovery. "Answered again" is used only if the network did not answer for most of that time. */
+function recovery({ failover_ms, meanwhile }: Fault): string {
+  const afterMs = failover_ms ?? 0;
+  const gapMs = meanwhile?.gap_ms ?? afterMs;
+  return gapMs < afterMs / 2
+    ? `served as before after ${formatMs(afterMs)} (longest gap: ${formatMs(gapMs)})`
+    : `answered again after ${formatMs(afterMs)}`;
 }
 
 const isDisturbed = (clients: Fault["clients"]): boolean => clients !== undefined && clients.state !== "none";

@@ -158,7 +158,8 @@ async function lookAtAll(looks: readonly Look[], reader: Reader, timeLeft: () =>
       const found = new Map<number | null, Value>();
       const problems = await Promise.all(reader.members.map((member) => ask(look.expected.key, member, found)));
       look.problem = problems.find((problem) => problem !== undefined);
-      if (found.size > 0) look.found = found;
+      // A member that lacked the write and no longer answers has not shown that it caught up.
+      look.found = new Map([...look.found, ...found]);
     }
   };
   const atOnce = Math.max(1, Math.floor(mostRequests / reader.members.length));

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { conclusion } from "../../../analysis/report/conclusion.ts";
 import { analyse } from "../../../analysis/summary.ts";
-import type { Reason, Summary } from "../../../schema/summary.ts";
+import { logMetric } from "../../../schema/log-lines.ts";
+import type { ObjectiveResult, Reason, Summary } from "../../../schema/summary.ts";
 import { makeRunFolder } from "../../support/results.ts";
 import { shortRun } from "./run.ts";
 
@@ -46,6 +47,10 @@ describe("a fault", () => {
   test("that nobody noticed", () => {
     expect(told({ failover: calm, leaderAfter: null })).toContain("after 4 s; the network went on without a pause;");
   });
+  test("that slowed writes without stopping them is not described as an outage", () => {
+    const meanwhile = fault.meanwhile && { ...fault.meanwhile, gap_ms: 60 };
+    expect(told({ meanwhile })).toContain("and served as before after 955 ms (longest gap: 60 ms);");
+  });
   test("of several members, and of one by its ordinal", () => {
     const target = { role: "follower", count: 2 };
     expect(told({ kind: "pause", target, members: [...fault.members, ...fault.members] })).toContain(
@@ -72,6 +77,14 @@ describe("a failure", () => {
     expect(conclusion({ ...failed, durability: lost, objectives: [missed], warnings: [busy] })).toMatch(
       /; of 1,088 acknowledged writes, 90 were read back: 3 were lost\. lost_writes was 3 \(wanted: at most 0\)\. A busy machine is no reason/,
     );
+  });
+  test("of a log or PromQL objective does not blame a busy machine", () => {
+    const withMissed = (objective: ObjectiveResult) =>
+      conclusion({ ...failed, objectives: [late, objective], warnings: [busy] });
+    expect(withMissed({ ...missed, metric: logMetric("panic") })).toMatch(
+      /`orrery logs kv\/\S+` prints the members' logs\.$/,
+    );
+    expect(withMissed({ ...missed, kind: "value", metric: "max(errors)" })).not.toContain("machine");
   });
   test("on a busy machine names the machine", () => {
     expect(conclusion({ ...failed, warnings: [busy] })).toContain(
@@ -102,8 +115,16 @@ describe("an invalid run", () => {
       "because it was not measured as planned. Fault 1 was not applied: kv-2 does not start. Look.",
     );
   });
-  test("blames the machine where that was the reason", () => {
-    expect(conclusion({ ...invalid, reasons: [broken, busy] })).toContain(
+  test("does not let a warning about the machine replace the reason", () => {
+    expect(conclusion({ ...invalid, warnings: [busy] })).toBe(conclusion(invalid));
+  });
+  test("names the machine after the reasons that an idle machine would have too", () => {
+    expect(conclusion({ ...invalid, reasons: [busy, broken] })).toContain(
+      "as planned. Worker 1 has no results. Look at its log. The machine was also too busy: worker 0 was held up 2 s.",
+    );
+  });
+  test("blames the machine where that was the only reason", () => {
+    expect(conclusion({ ...invalid, reasons: [busy] })).toContain(
       "because the machine was too busy to measure it. Worker 0 was held up 2 s. Add CPU.",
     );
   });

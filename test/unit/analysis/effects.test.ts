@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { collectWrites, type Write } from "../../../analysis/metrics/failover.ts";
 import type { Summary } from "../../../schema/summary.ts";
 import { simulate } from "../../support/operation-results.ts";
 import type { RunOptions } from "../../support/results.ts";
@@ -34,6 +35,15 @@ describe("what a fault did", () => {
     const { summary } = await analysed(outage);
     expect(summary.faults[0]?.meanwhile?.gap_ms).toBeCloseTo(longest, 0);
     expect(summary.metrics.gap).toBeCloseTo(longest, 0);
+  });
+
+  test("to writes: a halt is a gap even if reads succeed", async () => {
+    const { data, whole } = await analysed({ ...cut, outage: { fromMs: 3_100, forMs: 3_000, manner: "refused" } });
+    const reads = collectWrites(data.workers, ["get"]);
+    const during = ({ intendedMs }: Write) => Math.abs(intendedMs - (whole?.measureFromMs ?? 0) - 4_600) < 1_400;
+    expect([...reads].filter(during).every(({ ok }) => ok)).toBe(true);
+    expect(whole?.metrics.gap).toBeGreaterThan(2_900);
+    expect(whole?.metrics.gap).toBeLessThan(3_300);
   });
 
   test("is the same beside other faults, whether they overlap or not", async () => {

@@ -8,6 +8,7 @@ import {
   openAt,
   type Write,
 } from "../../../analysis/metrics/failover.ts";
+import { longestHalt } from "../../../analysis/metrics/halt.ts";
 import { failoverNeeds, servedOperations } from "../../../schema/judged-operations.ts";
 import type { FaultEvidence } from "../../../schema/run.ts";
 import { simulate, startAtMs } from "../../support/operation-results.ts";
@@ -76,6 +77,18 @@ describe("failover of one fault", () => {
     const found = of(steady(20, 20_000, refusedBetween(10_000, 10_500)), 8_000);
     expect(found.failoverMs).toBeGreaterThanOrEqual(2_500);
     expect(found.failoverMs).toBeLessThanOrEqual(2_545);
+  });
+
+  test("is none for one late write while others are served", () => {
+    const late = (write: Write): Write => (write.intendedMs === 12_600 ? { ...write, completedMs: 12_992 } : write);
+    expect(of(steady(100, 20_000, late), 8_000)).toMatchObject({ state: "none", failoverMs: null, delayed: 1 });
+  });
+
+  test("is the length of a brief pause that follows seconds of normal service, not the time since the fault", () => {
+    const found = of(steady(20, 20_000, heldBetween(12_600, 12_990)), 8_000);
+    expect(found).toMatchObject({ state: "recovered", failed: 0 });
+    expect(found.failoverMs).toBeCloseTo(400, -2);
+    expect(of(steady(20, 20_000, heldBetween(10_000, 12_000)), 8_000).failoverMs).toBeCloseTo(4_000, -2);
   });
 
   test("is the longest stretch when a hiccup comes before it or after it", () => {
@@ -162,6 +175,20 @@ test("a machine that is slow at first does not hide an outage", () => {
   const fault = { actedAtMs: 15_000 } as FaultEvidence;
   const sent = writes.map((write) => ({ ...write, endpoint: 0, attempts: 1 }));
   expect(failovers(sent, [fault], 0, [])).toMatchObject([{ state: "recovered", thresholdMs: 100 }]);
+});
+
+test("a halt that starts late in a fault is the outage of that fault", () => {
+  const writes = steady(30, 40_000, heldBetween(16_000, 25_000)).map((write) => ({
+    ...write,
+    endpoint: 0,
+    attempts: 1,
+  }));
+  const lasting = (healedAtMs: number) => [
+    { actedAtMs: 8_000, healedAtMs, links: [], members: [] } as unknown as FaultEvidence,
+  ];
+  const [during] = failovers(writes, lasting(25_000), 0, [], longestHalt(writes));
+  expect(during?.failoverMs).toBeCloseTo(17_000, -3);
+  expect(failovers(writes, lasting(10_000), 0, [], longestHalt(writes))).toMatchObject([{ state: "none" }]);
 });
 
 test("writes are judged, or everything where a workload writes nothing", () => {

@@ -46,6 +46,25 @@ describe.each(faults)("%j", (fault, finding) => {
   });
 });
 
+test.each([
+  ["is not reported as packet loss", { kind: "delay", delay: "50ms" }],
+  ["does not prove a packet loss that was never applied", { kind: "loss", share: 0.24 }],
+])("a pod whose agent stopped reporting probes %s", (_, fault) => {
+  const actual: SimulatedLinks["actual"] = (asked) => ({ ...asked, loss: 0 });
+  const findings = withNetwork({ faults: [{ ...all, ...fault }], actual }, ({ periods }) => ({
+    periods: periods.map((period) => ({
+      ...period,
+      links: period.links
+        .filter(({ from, to }) => from === "kv-1" || to === "kv-1")
+        .map((link) => {
+          const field = link.from === "kv-1" ? "sent" : "received";
+          return link.shape === undefined ? link : { ...link, [field]: Math.round(link[field] * 0.76) };
+        }),
+    })),
+  }));
+  expect(findings).toEqual([expect.stringMatching(/^failure of the machine: .* did not report all probes of kv-1,/)]);
+});
+
 test("a wrong bandwidth is put down to the machine only where it held up packets on plain links, too", () => {
   const links: SimulatedLinks = { faults: [{ ...all, kind: "bandwidth", rate: "10Mbit/s" }], actual: () => plainLink };
   const stalled = withNetwork(links, ({ periods }) => ({

@@ -44,11 +44,15 @@ describe("writes that only some members have", () => {
       editWorker: (worker) => (worker.worker === 0 ? missing(worker) : worker),
     });
 
-  test.each(["lost_writes", "missing_writes"])("miss an objective on %s", async (metric) => {
-    const { summary } = await run(metric);
+  test("fail the run unless an objective on missing_writes allows them", async () => {
+    const { summary } = await run("lost_writes", 4);
     expect(summary).toMatchObject({ verdict: "fail", metrics: { lost_writes: 0, missing_writes: 4 } });
-    expect(summary.objectives[0]?.reason).toMatch(metric === "lost_writes" ? /4 are missing at member 1/ : /4 is more/);
-    expect((await run(metric, 4)).summary.verdict).toBe("pass");
+    expect(summary.objectives).toMatchObject([
+      { metric: "lost_writes", met: true },
+      { metric: "missing_writes", implied: true, reason: expect.stringMatching(/4 are missing at member 1; to allow/) },
+    ]);
+    expect((await run("missing_writes", 3)).summary.verdict).toBe("fail");
+    expect((await run("missing_writes", 4)).summary.verdict).toBe("pass");
   });
 
   test("are shown with key, values and member wherever a run is told of", async () => {
@@ -73,6 +77,13 @@ describe("writes that only some members have", () => {
     expect(await judged("missing_writes")).toEqual(["durability-unread"]);
     expect(await judged("lost_writes")).toEqual([]);
   });
+});
+
+test("lost writes fail a run that has no objective on them", async () => {
+  const verdictWith = async (metric: string) =>
+    (await analysed({ objectives: [{ metric, max: 100 }], editWorker: durability({ lost: 2 }) })).summary.verdict;
+  expect(await verdictWith("missing_writes")).toBe("fail");
+  expect(await verdictWith("lost_writes")).toBe("pass");
 });
 
 test("runs of older versions, which do not say what was sampled, are judged as they were", async () => {

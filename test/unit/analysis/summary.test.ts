@@ -127,7 +127,7 @@ describe("its numbers", () => {
     expect(summary.metrics.achieved_ratio).toBeCloseTo(0.8, 1);
   });
 
-  test("lead to a remark when writes were lost and nobody judges that", async () => {
+  test("are not needed for lost writes to fail the run", async () => {
     const { summary } = await analysed({
       objectives: [],
       editWorker: (worker) => ({
@@ -135,8 +135,8 @@ describe("its numbers", () => {
         durability: { acknowledged: 9, keysChecked: 9, keysUnread: 0, lost: 1, examples: [] },
       }),
     });
-    expect(summary.verdict).toBe("pass");
-    expect(summary.warnings.map((warning) => warning.check)).toEqual(["no-objectives", "lost-writes"]);
+    expect(summary.verdict).toBe("fail");
+    expect(summary.objectives).toMatchObject([{ metric: "lost_writes", max: 0, value: 2, implied: true }]);
     expect(summary.durability).toEqual({ acknowledged: 18, keys_checked: 18, keys_unread: 0, lost: 2 });
   });
 });

@@ -53,3 +53,12 @@ test("objectives of the experiment count, in valid runs", async () => {
   expect(await brokenIn({ objectives })).toEqual(["put-rate"]);
   expect(await brokenIn({ objectives, editWorker: busy })).toEqual([]);
 });
+
+test("a count above its limit is a finding even if the machine caused a warning", async () => {
+  const { summary, whole } = await analysed({});
+  const panics = { metric: "log /panic/", kind: "count", max: 0, value: 2, met: false } as const;
+  const slow = { metric: "put.latency.p50", kind: "duration", max: 1, value: 4, met: false } as const;
+  const warnings = [{ check: "driver-busy", text: "Held up.", fix: "Add CPU.", machine: true } as const];
+  const failed = { ...summary, verdict: "fail" as const, objectives: [panics, slow], warnings };
+  expect(seenIn({ summary: failed, whole }, 5_000).broken.map(({ what }) => what)).toEqual(["log-panic"]);
+});

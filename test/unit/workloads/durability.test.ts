@@ -305,3 +305,23 @@ describe("writes whose loss would show", () => {
     ["not a delete of nothing", (log) => log.add("k", acked(null, 2, 3), { sampled: true }), { writes: 0, deletes: 0 }],
   ])("%s", (_, fill, shows) => expect(shownBy(fill)).toEqual([shows]));
 });
+
+test("a member that lacked a write and then stops answering still lacks it", async () => {
+  const log = new WriteLog();
+  log.add("k", acked("new", 0, 1));
+  let round = 0;
+  const read: Reader["read"] = async (_, member) => {
+    if (member === 1 && round > 0) throw new Error("connection refused");
+    return member === 1 ? "old" : "new";
+  };
+  const options = {
+    run: "r",
+    random: seededRandom(1, 0),
+    timePassed: () => round / 5,
+    pause: async () => void round++,
+  };
+  expect((await checkDurability(log, { members: [0, 1], read }, options)).result).toMatchObject({
+    lost: 0,
+    missing: 1,
+  });
+});

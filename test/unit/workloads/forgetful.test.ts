@@ -108,7 +108,7 @@ test("what an earlier run has left on the same volumes hides no loss, and is tol
   expect(history?.proof?.operations).toContainEqual(expect.objectContaining({ earlier_run: true }));
 });
 
-test("a member that lacks writes for good fails a run whose reads are promised the latest value, and else only missing_writes", async () => {
+test("a member that never gets some writes fails the run, even if all reads may be stale", async () => {
   const withGap = (): Store => {
     const members = [new Map<string, string>(), new Map<string, string>(), new Map<string, string>()];
     const write = ({ member, key, value, at }: ArrivedWrite) => {
@@ -119,14 +119,12 @@ test("a member that lacks writes for good fails a run whose reads are promised t
   };
   const judged = async (mayBeStale: boolean, metric: string) => {
     const objectives = [{ metric, max: 0 }];
-    const { verdict, durability, warnings } = await runOn(withGap(), { ...small, mayBeStale, objectives });
-    const isWarned = warnings.some(({ check }) => check === "missing-writes");
-    expect(isWarned).toBe(mayBeStale && metric === "lost_writes"); // nothing else judges them
+    const { verdict, durability } = await runOn(withGap(), { ...small, mayBeStale, objectives });
     expect(durability?.lost).toBe(0);
     expect(durability?.members?.map(({ lacks }) => lacks > 0)).toEqual([false, false, true]);
     return verdict;
   };
   expect(await judged(false, "lost_writes")).toBe("fail");
-  expect(await judged(true, "lost_writes")).toBe("pass");
+  expect(await judged(true, "lost_writes")).toBe("fail");
   expect(await judged(true, "missing_writes")).toBe("fail");
 });
