@@ -66,7 +66,7 @@ export interface GoBuild {
   readonly standIns?: readonly string[];
   /** Folders with sources of our own that go into it, seen from the project; default that of the package, if it is ours. */
   readonly sources?: readonly string[];
-  /** CPU seconds it took once, after the tools above it in the table, on a core of 2026; for estimates. */
+  /** CPU seconds it took once, after the tools above it in the table, on a core of 2026; it determines the disk space to require. */
   readonly cpuSeconds?: number;
   /** The same with nothing compiled before, where that differs: official releases leave none of the libraries behind. */
   readonly cpuSecondsAlone?: number;

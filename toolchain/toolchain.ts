@@ -2,7 +2,6 @@ import { delimiter, dirname, join } from "node:path";
 import { EnvironmentError } from "../schema/errors.ts";
 import { lookUp, type Manifest, type ToolSource } from "./cache.ts";
 import { condaClient, makeFromConda } from "./conda.ts";
-import { secondsHere } from "./estimate.ts";
 import { findOnPath } from "./find.ts";
 import { buildWithGo, pruneBuildCache, requireBuildSpace } from "./go-build.ts";
 import { type OrreryHome, requireDiskSpace } from "./home.ts";
@@ -177,7 +176,10 @@ async function willBeBuilt(context: Context, names: readonly string[]): Promise<
   return (await Promise.all(answers)).flat();
 }
 
-/** Says what will take minutes, and how many, and asks for room for it. */
+/**
+ * Announces long builds and checks the disk space for them. The announcement has no estimate, because downloads, disks
+ * and concurrent builds change the time severalfold. Each build estimates its remaining time from its measured speed.
+ */
 async function announceBuilds(context: Context, names: readonly string[]): Promise<void> {
   if (names.length === 0) return;
   const builds = names.flatMap((name) => specOf(context, name).build ?? []);
@@ -185,8 +187,7 @@ async function announceBuilds(context: Context, names: readonly string[]): Promi
   const cpuSeconds = Math.max(afterOthers, ...builds.map((build) => build.cpuSecondsAlone ?? 0));
   await requireBuildSpace(context, cpuSeconds);
   if (cpuSeconds < 10) return;
-  const minutes = Math.ceil(secondsHere(cpuSeconds) / 60);
-  context.progress.note(`built from source, once, in about ${minutes} min on this machine: ${names.join(", ")}`);
+  context.progress.note(`building from source, once; each build reports its progress: ${names.join(", ")}`);
 }
 
 /** Finds a tool without writing anything or reaching the network; `undefined`: it must be made. */

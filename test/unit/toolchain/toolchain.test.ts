@@ -196,7 +196,7 @@ describe("the order of sources", () => {
         verified: "go.sum",
       });
       expect(steps.at(-1)).toMatchObject({ unit: "packages" });
-      expect(events[0]).toMatch(/^note built from source, once, in about \d+ min on this machine: widget$/);
+      expect(events[0]).toMatch(/^note building from source, once; each build reports its progress: widget$/);
     },
     120_000,
   );
@@ -363,7 +363,7 @@ test("time and room on the disk are told by what has to be compiled", async () =
   };
   await expect(resolve(600)).rejects.toThrow(/3\.0 GiB free; 5\.9 GiB are needed/);
   await expect(resolve(20)).rejects.toThrow(/Install Go/);
-  expect(events).toEqual([expect.stringMatching(/^note built from source, once, in about \d+ min/)]);
+  expect(events).toEqual([expect.stringMatching(/^note building from source, once/)]);
 });
 
 test("on a full disk what is there is found, and only what has to be made is refused", async () => {
