@@ -1,11 +1,11 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { EnvironmentError } from "../schema/errors.ts";
+import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { exec } from "../toolchain/exec.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { takesOverlay } from "../toolchain/overlay.ts";
 import { runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
-import { sourceRoot } from "../toolchain/source-root.ts";
+import { resolveTools } from "../toolchain/toolchain.ts";
 import { userNamespaceFix, userNamespaceRefusal } from "../toolchain/user-namespaces.ts";
 import { type ToolName, tools } from "../toolchain/versions.ts";
 import {
@@ -17,10 +17,11 @@ import {
   imagesToBuild,
 } from "./archives.ts";
 import { lastStageOf } from "./build-file.ts";
-import { runBuildah, unsignedPolicy } from "./buildah.ts";
+import { runBuildah } from "./buildah.ts";
 import { cargoBuild, requireRust } from "./cargo.ts";
+import { buildDockerfile } from "./dockerfile.ts";
 import { type PartContext, place } from "./parts.ts";
-import { type ImageName, type ImageSpec, recipeOf } from "./table.ts";
+import { type ImageName, recipeOf } from "./table.ts";
 
 interface BuildContext extends PartContext {
   readonly buildah: string;
@@ -107,7 +108,11 @@ export function toolsIn(names: readonly ImageName[]): ToolName[] {
 /** Builds an image, with its base where the storage has lost it. */
 async function intoStorage(image: BuiltImage, context: BuildContext): Promise<void> {
   const spec = recipeOf(image.name);
-  if (spec.context !== undefined) return await buildFolder(image, { ...spec, context: spec.context }, context);
+  if (spec.context !== undefined) {
+    const dockerfile = { file: spec.buildFile, folder: spec.context, tag: image.reference };
+    const runc = async () => (await resolveTools(context.home, ["runc"], { signal: context.signal })).path("runc");
+    return await buildDockerfile(dockerfile, { ...context, storage: storage(context), runc });
+  }
   const args: string[] = [];
   if (spec.base !== undefined) {
     const base = await describeImage(context.home, spec.base);
@@ -128,18 +133,6 @@ async function intoStorage(image: BuiltImage, context: BuildContext): Promise<vo
   }
 }
 
-/** Builds a folder of the user's as Docker would: names without a registry are Docker Hub's, and signatures are not asked for. */
-async function buildFolder(
-  image: BuiltImage,
-  spec: Pick<ImageSpec, "buildFile"> & { readonly context: string },
-  context: BuildContext,
-): Promise<void> {
-  const registries = join(sourceRoot, "images/registries.conf");
-  const settings = ["--registries-conf", registries, "--signature-policy", unsignedPolicy, "--format", "docker"];
-  const inputs = ["--file", spec.buildFile, "--tag", image.reference, spec.context];
-  await buildah(context, ["build", "--quiet", ...settings, ...inputs]);
-}
-
 /** buildah's storage need not keep images that lie in an archive, except those that others start from. */
 async function emptyStorage(context: BuildContext): Promise<void> {
   const base = await describeImage(context.home, "base");
@@ -156,4 +149,7 @@ function storage({ home, driver }: BuildContext): string[] {
 }
 
 const buildah = async (context: BuildContext, args: readonly string[]): Promise<string> =>
-  await runBuildah(context.buildah, storage(context), args, context.signal);
+  await runBuildah(context.buildah, storage(context), args, context.signal).catch((error: unknown) => {
+    context.signal?.throwIfAborted();
+    throw new EnvironmentError(messageOf(error), "Run `orrery doctor` to check that this machine can build images.");
+  });

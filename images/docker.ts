@@ -9,6 +9,7 @@ import type { ImageWork } from "./archive.ts";
 import { type BuiltImage, ensureImages, imagesToBuild } from "./archives.ts";
 import { buildFileOf, imagesIn } from "./build-file.ts";
 import { writeContext } from "./contexts.ts";
+import { dockerfileFailure } from "./dockerfile.ts";
 import { type PushedImage, type Registry, refused, taggedIn } from "./registry.ts";
 import { type ImageName, recipeOf } from "./table.ts";
 
@@ -87,7 +88,8 @@ async function build(image: BuiltImage, archive: string, { home, signal, onCompi
     const command = hasBuildx ? ["buildx", "build", "--load", "--progress", "plain"] : ["build"];
     const file = context === undefined ? join(folder, "Containerfile") : buildFile;
     const built = await docker([...command, "--tag", reference, "--file", file, context ?? folder], { signal, onLine });
-    if (built.code !== 0) throw failure(name, `${built.stdout}\n${built.stderr}`);
+    const output = `${built.stdout}\n${built.stderr}`;
+    if (built.code !== 0) throw context === undefined ? failure(name, output) : dockerfileFailure(file, output);
     const saved = await docker(["save", "--output", archive, reference], { signal });
     if (saved.code !== 0) throw failure(name, lastLine(saved));
     await docker(["rmi", "--no-prune", reference], { signal }); // its layers stay in Docker's cache

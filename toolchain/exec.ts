@@ -12,6 +12,8 @@ export interface ExecOptions {
   readonly signal?: AbortSignal | undefined;
   /** Kill the program after this many milliseconds. */
   readonly timeoutMs?: number;
+  /** To stop the program, send SIGTERM first and SIGKILL after this many milliseconds. */
+  readonly graceMs?: number;
   /** Called with each line of output as it appears. */
   readonly onLine?: (line: string, stream: "stdout" | "stderr") => void;
 }
@@ -39,7 +41,12 @@ export async function exec(file: string, args: readonly string[], options: ExecO
     stdio: ["ignore", "pipe", "pipe"],
     detached: true,
   });
-  const kill = () => killGroup(child.pid);
+  let graceTimer: NodeJS.Timeout | undefined;
+  const kill = () => {
+    if (options.graceMs === undefined) return killGroup(child.pid, "SIGKILL");
+    killGroup(child.pid, "SIGTERM");
+    graceTimer ??= setTimeout(killGroup, options.graceMs, child.pid, "SIGKILL");
+  };
   options.signal?.addEventListener("abort", kill, { once: true });
   const timer = options.timeoutMs === undefined ? undefined : setTimeout(kill, options.timeoutMs);
   const output = { stdout: "", stderr: "" };
@@ -66,6 +73,7 @@ export async function exec(file: string, args: readonly string[], options: ExecO
     return { code, ...output };
   } finally {
     clearTimeout(timer);
+    clearTimeout(graceTimer);
     options.signal?.removeEventListener("abort", kill);
   }
 }
@@ -109,10 +117,10 @@ export function readJson(text: string): unknown {
   }
 }
 
-function killGroup(pid: number | undefined): void {
+function killGroup(pid: number | undefined, signal: NodeJS.Signals): void {
   if (pid === undefined) return;
   try {
-    process.kill(-pid, "SIGKILL");
+    process.kill(-pid, signal);
   } catch (error) {
     // The group has ended by itself between the decision and the signal.
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;

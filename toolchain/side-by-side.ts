@@ -15,17 +15,22 @@ export async function sideBySide<Result>(
 ): Promise<Result> {
   const failed = new AbortController();
   const either = AbortSignal.any([failed.signal, ...(signal === undefined ? [] : [signal])]);
+  const failures: unknown[] = [];
   const works: Promise<unknown>[] = [];
   const start: Start = (work) => {
     const result = work(either);
-    result.catch((error: unknown) => failed.abort(error));
+    result.catch((error: unknown) => {
+      failures.push(error);
+      // The other pieces report the reason of the abort as their own, so the reason must not be this error.
+      failed.abort(new Error("canceled because another step failed"));
+    });
     works.push(result);
     return result;
   };
   const planned = start(() => plan(start));
   for (const work of works) await Promise.allSettled([work]); // the plan starts more of them
   signal?.throwIfAborted();
-  if (failed.signal.aborted) throw failed.signal.reason;
+  if (failed.signal.aborted) throw failures[0];
   return await planned;
 }
 

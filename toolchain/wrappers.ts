@@ -1,4 +1,4 @@
-import { stat } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { EnvironmentError } from "../schema/errors.ts";
 import { exec } from "./exec.ts";
@@ -27,6 +27,12 @@ export async function wrapperFor(unpacked: Unpacked): Promise<string | undefined
   if (unpacked.tool === "iptables") environment.XTABLES_LIBDIR = xtablesFolder(unpacked.libraries);
   if (Object.keys(environment).length === 0) return undefined;
   return script(environment, `exec ${quote(target)} "$@"`);
+}
+
+/** Returns true if a program is a script of {@link wrapperFor} that sets the path of shared libraries. */
+export async function setsLibraryPath(program: string): Promise<boolean> {
+  const isScript = (await stat(program)).size < 16_384;
+  return isScript && /^export LD_LIBRARY_PATH=/m.test(await readFile(program, "utf8"));
 }
 
 /** Rules as kube-proxy and the port-mapping plugin write them. */

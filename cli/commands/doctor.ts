@@ -1,8 +1,10 @@
 import { styleText } from "node:util";
+import { dockerfileCheck } from "../../images/dockerfile.ts";
 import { EnvironmentError, exitCodes, refusal } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import type { Check } from "../../toolchain/doctor.ts";
+import { OrreryHome } from "../../toolchain/home.ts";
 import { planFor } from "../deployment/plan.ts";
 import { fitChecks, possibleFaultChecks } from "../deployment/preflight.ts";
 import { type ChosenTarget, chooseTarget } from "../deployment/targets.ts";
@@ -30,6 +32,7 @@ export const command = targetCommand()
         : await chooseTarget(await withStoredOptions(loaded.experiment.name, options));
     const checks = [
       ...(await chosen.module.preflight(chosen.settings)),
+      ...(chosen.name === "local" ? [await dockerfileCheck(OrreryHome.fromEnvironment())] : []),
       ...(await clusterChecks(chosen, loaded?.experiment, session)),
     ];
     const width = Math.max(...checks.map((check) => check.name.length));

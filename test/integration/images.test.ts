@@ -9,6 +9,7 @@ import { CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { BuiltImage } from "../../images/archives.ts";
 import { buildImages } from "../../images/build.ts";
+import { dockerfileCheck } from "../../images/dockerfile.ts";
 import { pullImage, pushImages, verifyImages } from "../../images/registry.ts";
 import { imagesIn, importImages } from "../../local/cluster/index.ts";
 import { EnvironmentError } from "../../schema/errors.ts";
@@ -53,6 +54,10 @@ describe.skipIf(!cluster.available)("images and a registry", () => {
   const registry = () => ({ prefix, insecure: true });
   const verify = async (some: readonly BuiltImage[]) =>
     (await verifyImages(home, tools.path("buildah"), some, registry())).map(({ outcome }) => outcome);
+
+  test("this machine's buildah builds a Dockerfile with a RUN instruction", async () => {
+    expect(await dockerfileCheck(home)).toMatchObject({ status: "ok", found: "a test build with RUN succeeded" });
+  });
 
   test("what is built twice is the same file, byte for byte", async () => {
     const elsewhere = new OrreryHome({ root: join(folder, "elsewhere") });

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { lineProgress, runTask } from "../../../toolchain/progress.ts";
 import { sideBySide } from "../../../toolchain/side-by-side.ts";
 
 test("each piece of a plan waits for those that it needs, and all have ended when the plan has", async () => {
@@ -52,4 +53,19 @@ test("whoever ends the plan ends its pieces", async () => {
   });
   interrupted.abort(new Error("enough"));
   await expect(ended).rejects.toThrow("enough");
+});
+
+test("a task that is canceled does not report the failure of another task as its own", async () => {
+  const lines: string[] = [];
+  const progress = lineProgress((line) => lines.push(line));
+  const failed = sideBySide(undefined, async (start) => {
+    const compile = (signal: AbortSignal) => delay(60_000, undefined, { signal }).catch(() => signal.throwIfAborted());
+    start((signal) => runTask(progress, "compile", () => compile(signal)));
+    start(() => runTask(progress, "build", () => Promise.reject(new Error("no base image"))));
+  });
+  await expect(failed).rejects.toThrow("no base image");
+  expect(lines.slice(2)).toEqual([
+    "build: failed: no base image",
+    "compile: failed: canceled because another step failed",
+  ]);
 });
