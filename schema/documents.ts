@@ -5,8 +5,6 @@ import {
   isMap,
   isNode,
   isScalar,
-  LineCounter,
-  parseAllDocuments,
   parseDocument,
   type ScalarTag,
   type Tags,
@@ -14,8 +12,8 @@ import {
 } from "yaml";
 import { InputError, messageOf, refusal } from "./errors.ts";
 import { includeFiles } from "./included-files.ts";
+import { parseYamlFile } from "./parse-yaml.ts";
 import { type Locate, locateIn } from "./positions.ts";
-import { yamlProblems } from "./yaml-text.ts";
 import { type Path, pathText } from "./zod-issues.ts";
 
 /** Numbers are written back as they were read: `01234` stays that. */
@@ -133,26 +131,6 @@ export class YamlDocument {
   }
 }
 
-/** Levels of lists and mappings inside each other, far more than any file needs. */
-const mostLevels = 500;
-
-/**
- * Looks for brackets and dashes that nest too deeply, before a parser spends minutes on them.
- *
- * @throws InputError
- */
-export function requireShallow(text: string, file: string): void {
-  let level = 0;
-  let isDeep = new RegExp(`(?:[-?] +){${mostLevels}}`).test(text);
-  for (let at = 0; at < text.length && !isDeep; at += 1) {
-    const character = text[at];
-    if (character === "[" || character === "{") level += 1;
-    else if (character === "]" || character === "}") level = Math.max(0, level - 1);
-    isDeep = level > mostLevels;
-  }
-  if (isDeep) throw refusal(file, `more than ${mostLevels} lists and mappings are inside each other.`);
-}
-
 /**
  * The documents of a YAML file, without empty ones.
  *
@@ -160,12 +138,7 @@ export function requireShallow(text: string, file: string): void {
  * @throws InputError when it is no YAML
  */
 export function readDocuments(text: string, file: string): YamlDocument[] {
-  requireShallow(text, file);
-  const lines = new LineCounter();
-  const parsed = parseAllDocuments(text, { ...options, lineCounter: lines });
-  const trees = "empty" in parsed ? [] : parsed;
-  const errors = trees.flatMap((tree) => tree.errors);
-  if (errors.length > 0) throw new InputError(yamlProblems(errors, { text, lines, file }));
+  const { trees, lines } = parseYamlFile(text, file, options);
   return trees
     .filter(({ contents }) => !isScalar(contents) || contents.value !== null)
     .map((tree) => {

@@ -21,8 +21,11 @@ export interface Problem {
 export function formatProblem(problem: Problem): string {
   const where = [problem.at, problem.path].filter((part) => part !== undefined && part !== "").join(" ");
   const fix = problem.fix === undefined ? "" : ` ${problem.fix}`;
-  return `${where === "" ? "" : `${where}: `}${problem.rule}${fix}`;
+  return `${where === "" ? "" : `${shorten(where)}: `}${shorten(problem.rule)}${fix}`;
 }
+
+/** Omits the middle of a text that quotes a very long input. */
+const shorten = (text: string): string => (text.length > 2_000 ? `${text.slice(0, 200)}…${text.slice(-200)}` : text);
 
 /** A file or option of the user cannot be used; nothing was changed. Lists every problem found. Exit code 3. */
 export class InputError extends Error {

@@ -64,7 +64,7 @@ const lasting = (description: string) =>
 const ownFields = {
   kill: {},
   pause: {
-    for: durationSchema({ min: "100ms", max: "20s" }).meta({
+    for: durationSchema({ min: "100ms", statedMin: "2s", max: "20s" }).meta({
       description:
         "How long, from 2s to 20s. A shorter pause could not be told from a slow answer, and after a longer one Kubernetes may start the member again.",
       examples: ["10s"],

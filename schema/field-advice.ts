@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { type Finding, orMore, Sample, upTo, yamlText } from "./fixes.ts";
-import { isNode, type JsonSchema, nodesAt } from "./json-schema.ts";
+import { childOf, isNode, type JsonSchema, nodesAt } from "./json-schema.ts";
 import { takesPlainText } from "./texts-as-written.ts";
 
 type Issue = z.core.$ZodIssue;
@@ -16,12 +16,17 @@ const typeNames: Readonly<Record<string, string>> = {
 };
 
 /** Tells what was found in a field, and what may be written there; a field's own words for it come first. */
-export function fieldAdvice(issue: Issue, schema: JsonSchema, path: string): Pick<Finding, "rule" | "fix"> {
+export function fieldAdvice(
+  issue: Issue,
+  schema: JsonSchema,
+  path: string,
+  written: unknown,
+): Pick<Finding, "rule" | "fix"> {
   const { input, message } = issue;
-  const nodes = nodesAt(schema, issue.path);
+  const nodes = nodesAt(schema, issue.path, written);
   const sample = sampleOf(nodes[0] ?? {});
   const values = wanted(issue, nodes).map((value) => ({ [path]: value }));
-  const leaveOut = isRequired(issue, schema) ? [] : [{ [path]: null }];
+  const leaveOut = isRequired(issue, schema, written) ? [] : [{ [path]: null }];
   if (input === undefined) {
     const text = `${String(issue.path.at(-1))}: ${yamlText(sample)}`;
     return { rule: "it is missing.", fix: { [path]: new Sample(sample, text) } };
@@ -79,8 +84,10 @@ const isNumeric = (nodes: Nodes): boolean => typesOf(nodes).some((type) => type 
 
 const isEntry = ({ path }: Issue): boolean => typeof path.at(-1) === "number";
 
-function isRequired({ path }: Issue, schema: JsonSchema): boolean {
-  const around = nodesAt(schema, path.slice(0, -1));
+function isRequired({ path }: Issue, schema: JsonSchema, written: unknown): boolean {
+  const around = nodesAt(schema, path.slice(0, -1), written);
+  const parent = path.slice(0, -1).reduce(childOf, written);
+  if (Array.isArray(parent)) return around.some(({ minItems = 0 }) => parent.length <= Number(minItems));
   return around.some(({ required }) => Array.isArray(required) && required.includes(path.at(-1)));
 }
 

@@ -68,22 +68,64 @@ export function writtenJsonSchema(schema: z.ZodType): JsonSchema {
   return made;
 }
 
-/** All that may stand at a path, over all alternatives. */
-export function nodesAt(schema: JsonSchema, path: readonly PropertyKey[]): JsonSchema[] {
-  let nodes = alternatives(schema);
+/**
+ * Returns the schemas of a path, over all alternatives.
+ *
+ * @param written The document. If given, only the alternatives that match its mappings best are followed.
+ */
+export function nodesAt(schema: JsonSchema, path: readonly PropertyKey[], written?: unknown): JsonSchema[] {
+  let value = written;
+  let nodes = closest(alternatives(schema), value);
   for (const segment of path) {
-    nodes = nodes.flatMap((node) => {
-      const properties = record(node.properties)[String(segment)];
-      const next = typeof segment === "number" ? node.items : (properties ?? node.additionalProperties);
-      return isNode(next) ? alternatives(next) : [];
-    });
+    value = childOf(value, segment);
+    nodes = closest(
+      nodes.flatMap((node) => schemasOfChild(node, segment)),
+      value,
+    );
   }
   return nodes;
 }
 
-/** Names of the properties the schema knows at a path, over all alternatives. */
-export const keysAt = (schema: JsonSchema, path: readonly PropertyKey[]): string[] => [
-  ...new Set(nodesAt(schema, path).flatMap((node) => [...Object.keys(record(node.properties)), ...namesOf(node)])),
+/** Returns an entry of a list or mapping, or undefined if the value has no such entry. */
+export const childOf = (value: unknown, key: PropertyKey): unknown =>
+  typeof value === "object" && value !== null ? Reflect.get(value, key) : undefined;
+
+function schemasOfChild(node: JsonSchema, segment: PropertyKey): JsonSchema[] {
+  const properties = record(node.properties)[String(segment)];
+  const next = typeof segment === "number" ? node.items : (properties ?? node.additionalProperties);
+  return isNode(next) ? alternatives(next) : [];
+}
+
+/** Drops the object schemas that match a mapping worse than another one does. */
+function closest(nodes: JsonSchema[], value: unknown): JsonSchema[] {
+  const objects = nodes.filter(({ type }) => type === "object");
+  if (!isNode(value) || objects.length < 2) return nodes;
+  const distances = new Map(objects.map((node) => [node, distance(node, value)]));
+  const least = Math.min(...distances.values());
+  return nodes.filter((node) => (distances.get(node) ?? least) === least);
+}
+
+/** Entries of a list or mapping that are enough to recognize an alternative. */
+const comparedEntries = 30;
+
+/** Counts the keys of a value that a schema does not accept. A wrong constant, such as another `kind`, is infinitely far. */
+function distance(node: JsonSchema, value: unknown): number {
+  if (node.const !== undefined) return node.const === value ? 0 : Number.POSITIVE_INFINITY;
+  if (typeof value !== "object" || value === null) return 0;
+  const type = Array.isArray(value) ? "array" : "object";
+  const keys = Array.isArray(value) ? [...value.keys()] : Object.keys(value);
+  return keys.slice(0, comparedEntries).reduce((sum: number, key) => {
+    const children = schemasOfChild(node, key).filter((child) => child.type !== undefined);
+    if (children.length === 0) return sum + (type === "object" && node.additionalProperties === false ? 1 : 0);
+    return sum + Math.min(...children.map((child) => distance(child, childOf(value, key))));
+  }, 0);
+}
+
+/** Returns the names of the properties that the schema accepts at a path; see {@link nodesAt}. */
+export const keysAt = (schema: JsonSchema, path: readonly PropertyKey[], written?: unknown): string[] => [
+  ...new Set(
+    nodesAt(schema, path, written).flatMap((node) => [...Object.keys(record(node.properties)), ...namesOf(node)]),
+  ),
 ];
 
 /** Keys of a record whose names are a fixed set. */

@@ -1,8 +1,7 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { parseAllDocuments } from "yaml";
 import { z } from "zod";
-import { readDocuments, requireShallow, YamlDocument } from "./documents.ts";
+import { readDocuments, YamlDocument } from "./documents.ts";
 import { InputError, messageOf, type Problem, refusal } from "./errors.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
 import { crossFieldProblems, experimentWarnings } from "./experiment-problems.ts";
@@ -12,6 +11,7 @@ import { missingNetwork } from "./keramik/missing-network.ts";
 import { readKeramik } from "./keramik/read.ts";
 import { isKeramik, resourcesIn } from "./keramik/resources.ts";
 import { expressionsOf } from "./observe.ts";
+import { parseYaml, requireShallow } from "./parse-yaml.ts";
 import { type Locate, placed } from "./positions.ts";
 import { type SystemName, systemNames } from "./systems/index.ts";
 import { readTextFile } from "./text-file.ts";
@@ -78,8 +78,7 @@ const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 export async function nameOfExperiment(file: string): Promise<string> {
   const { text } = await readSource(file);
   requireShallow(text, file);
-  const parsed = parseAllDocuments(text);
-  const names = ("empty" in parsed ? [] : parsed).map((document) =>
+  const names = parseYaml(text).trees.map((document) =>
     document.get("kind") === "Network"
       ? document.getIn(["metadata", "name"])
       : document.has("kind")
@@ -224,7 +223,7 @@ function resolveExperiment(
   const given = texts === undefined ? written : withTexts(written, texts(), () => writtenJsonSchema(schema));
   const result = schema.safeParse(given, parseOptions);
   if (!result.success) {
-    throw new InputError(problemsOf(result.error, writtenJsonSchema(schema)).map(place));
+    throw new InputError(problemsOf(result.error, writtenJsonSchema(schema), given).map(place));
   }
   const experiment = withPrometheus(result.data);
   const problems = recorded ? [] : crossFieldProblems(experiment);

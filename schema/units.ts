@@ -71,7 +71,12 @@ export interface Bounds {
   readonly max?: string;
 }
 
-function quantity(unit: Unit, bounds: Bounds) {
+interface StatedBounds extends Bounds {
+  /** The minimum that messages state, if new experiments need more than the `min` that recorded runs may have. */
+  readonly statedMin?: string;
+}
+
+function quantity(unit: Unit, bounds: StatedBounds) {
   const min = bounds.min === undefined ? 0 : parseQuantity(unit, bounds.min);
   const max = bounds.max === undefined ? Number.POSITIVE_INFINITY : parseQuantity(unit, bounds.max);
   if (min === undefined || max === undefined) {
@@ -89,7 +94,8 @@ function quantity(unit: Unit, bounds: Bounds) {
       return z.NEVER;
     }
     if (value < min || value > max) {
-      const range = bounds.max === undefined ? `at least ${bounds.min}` : `${bounds.min ?? "0"} to ${bounds.max}`;
+      const least = bounds.statedMin ?? bounds.min ?? "0";
+      const range = bounds.max === undefined ? `at least ${least}` : `${least} to ${bounds.max}`;
       context.addIssue({ code: "custom", message: `"${written}" is out of range, which is ${range}` });
       return z.NEVER;
     }
@@ -98,7 +104,7 @@ function quantity(unit: Unit, bounds: Bounds) {
 }
 
 /** Written `"250ms"`, resolved to milliseconds. */
-export const durationSchema = (bounds: Bounds = {}) => quantity(duration, bounds).meta({ unit: "duration" });
+export const durationSchema = (bounds: StatedBounds = {}) => quantity(duration, bounds).meta({ unit: "duration" });
 /** Written `"-5m"` or `"250ms"`, resolved to milliseconds. */
 export const signedDurationSchema = (bounds: Required<Bounds>) =>
   quantity(signedDuration, bounds).meta({ unit: "duration" });

@@ -1,5 +1,5 @@
 import type { LineCounter, YAMLParseError } from "yaml";
-import { type Problem, refusal } from "./errors.ts";
+import { formatProblem, type Problem, refusal } from "./errors.ts";
 
 /**
  * Text of a file in UTF-8, or in UTF-16 where a byte-order mark says so, as Windows saves it; lines end as on Unix. Files
@@ -23,7 +23,7 @@ export function decodeText(bytes: Uint8Array, file: string): string {
 
 /** Characters that look right and are not YAML, in the order of how sure it is that they are the cause. */
 const causes: readonly (readonly [RegExp, string, string])[] = [
-  [/^ *\t+[ \t]*\S/m, "this line is indented with a tab.", "Indent with blanks."],
+  [/^ *\t[ \t]*\S/m, "this line is indented with a tab.", "Indent with blanks."],
   [/^```/m, "this line belongs to the document the text was copied from.", "Delete the lines that begin with ```."],
   [/[\u00a0\u2000-\u200b\u202f\u3000]/, "there is a special space in this line.", "Write a common blank."],
 ];
@@ -47,9 +47,8 @@ export function yamlProblems(
     return [{ at: at(joined.pos[0]), path: "", rule, fix: "Put a line of --- before it." }];
   }
   // Later errors mostly follow from the first.
-  return errors.slice(0, 3).map((error) => ({
-    at: at(error.pos[0]),
-    path: "",
-    rule: `not valid YAML: ${error.message}.`,
-  }));
+  const problems = errors
+    .slice(0, 3)
+    .map((error) => ({ at: at(error.pos[0]), path: "", rule: `not valid YAML: ${error.message}.` }));
+  return [...new Map(problems.map((problem) => [formatProblem(problem), problem])).values()];
 }

@@ -17,12 +17,18 @@ export const parseOptions = { reportInput: true, error: () => "" } as const;
  * Turns the issues of a parse with {@link parseOptions} into problems.
  *
  * @param jsonSchema Says what may stand where; see `writtenJsonSchema`.
+ * @param written The parsed value. It selects the alternatives of the schema that the advice refers to.
  */
-export function problemsOf(error: z.ZodError, jsonSchema: JsonSchema): PlacedProblem[] {
-  const problems = error.issues.flatMap(flattenIssue).map((issue) => problemOf(issue, jsonSchema));
+export function problemsOf(error: z.ZodError, jsonSchema: JsonSchema, written: unknown): PlacedProblem[] {
+  const issues = error.issues.flatMap(flattenIssue);
+  const problems = issues.slice(0, mostProblems).map((issue) => problemOf(issue, jsonSchema, written));
   const texts = problems.map(({ path, rule }) => `${path}: ${rule}`);
-  return problems.filter((_, index) => texts.indexOf(texts[index] ?? "") === index);
+  const distinct = problems.filter((_, index) => texts.indexOf(texts[index] ?? "") === index);
+  const omitted = { segments: [], path: "", rule: `${issues.length - mostProblems} more problems are not shown.` };
+  return issues.length > mostProblems ? [...distinct, omitted] : distinct;
 }
+
+const mostProblems = 50;
 
 /** The issues a reader should see: of a union, those of the one alternative that was evidently meant. */
 function flattenIssue(issue: Issue): Issue[] {
@@ -43,15 +49,17 @@ function onlyOne<Item>(items: readonly Item[], fits: (item: Item) => boolean): I
   return second === undefined ? only : undefined;
 }
 
-function problemOf(issue: Issue, jsonSchema: JsonSchema): PlacedProblem {
+function problemOf(issue: Issue, jsonSchema: JsonSchema, written: unknown): PlacedProblem {
   if (issue.code === "unrecognized_keys") {
     const key = issue.keys[0] ?? "";
     const segments = [...issue.path, key];
     const path = pathText(segments);
-    const known = keysAt(jsonSchema, issue.path);
+    const known = keysAt(jsonSchema, issue.path, written).filter((name) => !issue.keys.includes(name));
+    const mapping = issue.input ?? {};
     const unknown = issue.keys.map((name) => `"${name}"`).join(", ");
-    const rule = `unknown ${issue.keys.length > 1 ? "keys" : "key"} ${unknown}.`;
-    const others = known.length > 0 ? [`write one of ${known.join(", ")}`] : [];
+    const isOfOtherKind = typeof mapping.kind === "string" && keysAt(jsonSchema, issue.path).includes(key);
+    const rule = `unknown ${issue.keys.length > 1 ? "keys" : "key"} ${unknown}${isOfOtherKind ? ` with kind: ${mapping.kind}` : ""}.`;
+    const others = known.some((name) => !(name in mapping)) ? [`write one of ${known.join(", ")}`] : [];
     return { segments, ...toProblem({ path, rule, fix: [...others, { [path]: null }] }) };
   }
   const path = pathText(issue.path);
@@ -59,7 +67,7 @@ function problemOf(issue: Issue, jsonSchema: JsonSchema): PlacedProblem {
     const message = issue.issues[0]?.message ?? issue.message; // the key stands at the end of the path
     return { segments: issue.path, path, rule: `${message}.` };
   }
-  return { segments: issue.path, ...toProblem({ path, ...fieldAdvice(issue, jsonSchema, path) }) };
+  return { segments: issue.path, ...toProblem({ path, ...fieldAdvice(issue, jsonSchema, path, written) }) };
 }
 
 /** `workload.faults[0].at`. */

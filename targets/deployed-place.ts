@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { sep } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { ApiException, type KubeConfig } from "@kubernetes/client-node";
-import { parse } from "yaml";
 import { z } from "zod";
 import type { TargetConnection } from "../components/cluster-target.ts";
 import { EnvironmentError, InputError } from "../schema/errors.ts";
+import { yamlValue } from "../schema/parse-yaml.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { answered, coreApi, kubeConfigOf, namespaceUid, readKubeconfig } from "./kube-client.ts";
 import { isKubeconfigText } from "./kubeconfig.ts";
@@ -129,7 +129,9 @@ const kubeconfigSchema = z.object({
 /** The cluster's settings as they are written: where they differ, Pulumi's provider sees two clusters. */
 function clusterIn({ kubeconfig, context }: Access): unknown {
   const text = isKubeconfigText(kubeconfig) ? kubeconfig : readFileSync(kubeconfig, "utf8");
-  const { contexts, clusters } = kubeconfigSchema.parse(parse(text));
+  const { contexts, clusters } = kubeconfigSchema.parse(
+    yamlValue(text, isKubeconfigText(kubeconfig) ? "kubeconfig" : kubeconfig),
+  );
   const name = contexts.find((one) => one.name === context)?.context.cluster;
   return clusters.find((one) => one.name === name)?.cluster;
 }

@@ -3,9 +3,10 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { z } from "zod";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
+import { yamlValue } from "../schema/parse-yaml.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 
 const entry = z.looseObject({ name: z.string() });
@@ -43,7 +44,7 @@ export const isKubeconfigText = (kubeconfig: string): boolean => kubeconfig.incl
 /** Files that do not exist are skipped, as kubectl does. */
 function readIfPresent(path: string): { readonly path: string; readonly content: Kubeconfig }[] {
   try {
-    return [{ path, content: kubeconfigSchema.parse(parse(readFileSync(path, "utf8")) ?? {}) }];
+    return [{ path, content: kubeconfigSchema.parse(yamlValue(readFileSync(path, "utf8"), path) ?? {}) }];
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     throw new EnvironmentError(

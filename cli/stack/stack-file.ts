@@ -1,10 +1,11 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
-import { parse, parseDocument } from "yaml";
+import { parseDocument } from "yaml";
 import { z } from "zod";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import { EnvironmentError } from "../../schema/errors.ts";
+import { EnvironmentError, messageOf, refusal } from "../../schema/errors.ts";
 import { experimentFiles, type LoadedExperiment } from "../../schema/load.ts";
+import { yamlValue } from "../../schema/parse-yaml.ts";
 import { ifMissing } from "../../toolchain/files.ts";
 import { projectFolder } from "./project.ts";
 
@@ -29,6 +30,7 @@ export const fileConfig = ({ files, changes }: Pick<LoadedExperiment, "files" | 
 const readStackFile = (name: string): Promise<string> =>
   ifMissing(readFile(join(projectFolder, stackFile(name)), "utf8"), "");
 
+const stackFileSchema = z.object({ config: z.record(z.string(), z.unknown()).nullish() }).nullish();
 const parsed = (value: unknown) => (typeof value === "string" ? JSON.parse(value) : value);
 const pairsSchema = z.preprocess(parsed, z.record(z.string(), z.string())).default({});
 const settingsSchema = z.object({
@@ -53,16 +55,20 @@ const settingsSchema = z.object({
  * @returns Settings without a target where no stack of this name is configured
  */
 export async function storedSettings(name: string): Promise<z.output<typeof settingsSchema>> {
-  const config: object = parse(await readStackFile(name))?.config ?? {};
-  return settingsSchema.parse(
-    Object.fromEntries(Object.entries(config).map(([key, value]) => [key.replace(/^orrery:/, ""), value])),
-  );
+  const written = yamlValue(await readStackFile(name), stackFile(name));
+  try {
+    const config = Object.entries(stackFileSchema.parse(written)?.config ?? {});
+    return settingsSchema.parse(Object.fromEntries(config.map(([key, value]) => [key.replace(/^orrery:/, ""), value])));
+  } catch (error) {
+    throw refusal(stackFile(name), `not a valid stack configuration: ${messageOf(error)}`, "Correct the file.");
+  }
 }
 
 /** Changes a stack's configuration in its file, as `pulumi config set` does, which takes half a second for it. */
 export async function configureStack(name: string, config: StackConfig): Promise<void> {
   const text = await readStackFile(name);
-  const document = parseDocument(text);
+  yamlValue(text, stackFile(name)); // refuses a malformed file
+  const document = parseDocument(text, { uniqueKeys: false });
   for (const [key, value] of Object.entries(config)) {
     const path = ["config", `orrery:${key}`];
     if (value !== undefined) document.setIn(path, value);

@@ -111,9 +111,10 @@ function check(chosen: Chosen) {
     const resource = chosen[kind];
     if (resource === undefined) return undefined;
     const locate = locateIn(resource);
-    const { data, error } = schema.safeParse(readAsKubernetes(resource), parseOptions);
+    const written = readAsKubernetes(resource);
+    const { data, error } = schema.safeParse(written, parseOptions);
     problems.push(
-      ...(error ? problemsOf(error, writtenJsonSchema(schema)) : []).map((problem) => placed(problem, locate)),
+      ...(error ? problemsOf(error, writtenJsonSchema(schema), written) : []).map((problem) => placed(problem, locate)),
     );
     return data === undefined ? undefined : { value: data, locate };
   };

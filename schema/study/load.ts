@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
 import { basename, dirname, isAbsolute, join } from "node:path";
-import { parseDocument } from "yaml";
+import { isScalar } from "yaml";
 import { readDocuments, type YamlDocument } from "../documents.ts";
 import { InputError, type Problem, refusal } from "../errors.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
 import { type Changes, type LoadedExperiment, loadExperiment } from "../load.ts";
+import { parseYaml } from "../parse-yaml.ts";
 import { placed } from "../positions.ts";
 import { readTextFile } from "../text-file.ts";
 import { decodeText } from "../yaml-text.ts";
@@ -55,7 +56,7 @@ export async function loadStudy(file: string, changes: Changes = {}): Promise<Lo
   const document = await readStudyFile(file);
   const parsed = studySchema.safeParse(document.value, parseOptions);
   if (!parsed.success) {
-    const problems = problemsOf(parsed.error, writtenJsonSchema(studySchema));
+    const problems = problemsOf(parsed.error, writtenJsonSchema(studySchema), document.value);
     throw new InputError(problems.map((problem) => placed(problem, document.locate)));
   }
   const study = parsed.data;
@@ -125,8 +126,8 @@ const misfit = (document: YamlDocument, path: Path, rule: string, fix: string): 
 /** @throws InputError for what no single field of a study breaks */
 function requireSound({ vary, find, repeat, break: faults }: Study, name: string, document: YamlDocument): void {
   const paths = Object.keys(vary);
-  if (paths.length === 0 && find === undefined && faults === undefined) {
-    const fix = "Write `vary:` with the values of a field, `find:` or `break:`.";
+  if (paths.length === 0 && find === undefined && faults === undefined && document.valueAt(["repeat"]) === undefined) {
+    const fix = "Write `vary:` with the values of a field, `repeat:` with a number of runs, `find:` or `break:`.";
     throw misfit(document, [], "nothing varies.", fix);
   }
   if (faults !== undefined && (paths.length > 0 || find !== undefined)) {
@@ -156,7 +157,10 @@ function requireSound({ vary, find, repeat, break: faults }: Study, name: string
 
 /** A value as a text that YAML reads as the same value. */
 function textOf(value: unknown): string {
-  return typeof value === "string" && parseDocument(value).toJS() === value ? value : JSON.stringify(value);
+  if (typeof value !== "string") return JSON.stringify(value);
+  const { trees, errors } = parseYaml(value);
+  const read = trees[0]?.contents;
+  return errors.length === 0 && isScalar(read) && read.value === value ? value : JSON.stringify(value);
 }
 
 /** Reads the experiment of every combination; for a search, also with its first and its last value. */

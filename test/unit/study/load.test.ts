@@ -50,3 +50,7 @@ test.each([
 test("a study that is run as an experiment is told from one", async () => {
   await expect(loadExperiment("examples/study-kv.yaml")).rejects.toThrow("orrery study examples/study-kv.yaml");
 });
+
+test("a value that YAML would read as an alias is a string", async () => {
+  await expect(load('vary: {network.replicas: ["*a"]}')).rejects.toThrow(/network.replicas: "\*a" is not a whole/);
+});

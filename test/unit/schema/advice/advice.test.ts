@@ -88,6 +88,7 @@ describe("every error text", () => {
     "documents.ts",
     "included-files.ts",
     "yaml-text.ts",
+    "zod-issues.ts",
     "schema/keramik/",
     "quorum-changes.ts",
     "study/fault-choices.ts",

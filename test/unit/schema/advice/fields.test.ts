@@ -38,7 +38,7 @@ test.each(systemNames())(
     const json = writtenJsonSchema(schema);
     const complaints = (written: Written): PlacedProblem[] => {
       const { error } = schema.safeParse(written, parseOptions);
-      return error === undefined ? [] : problemsOf(error, json);
+      return error === undefined ? [] : problemsOf(error, json, written);
     };
     const unhelpful = new Set<string>();
     for (const { path, written } of fieldsOf(json, "", experiments[system])) {
