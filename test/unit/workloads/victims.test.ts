@@ -52,3 +52,11 @@ test("members are hit twice where there are no others", async () => {
     ["m-1", "m-2", "m-3"],
   ]);
 });
+
+test("a victim that did not report its role in time is recorded as a member", async () => {
+  const context = { spec: { seed: 1, endpoints }, hit: new Set(), now: () => 0, over: new AbortController().signal };
+  const silent = { members: () => [], complete: true } as unknown as RoleWatch;
+  const times = { plannedAtMs: 0, latestAtMs: 1 };
+  const victims = await findVictims(slow(0, { ordinals: [3] }), times, context as unknown as FaultContext, silent);
+  expect(victims).toEqual([{ endpoint: endpoints[3], role: "member" }]);
+});

@@ -39,7 +39,7 @@ export async function findVictims(
         for (const { pod } of meant) context.hit.add(pod);
         return meant.map((endpoint) => ({
           endpoint,
-          role: members.find(({ pod }) => pod === endpoint.pod)?.role ?? "unknown",
+          role: members.find(({ pod }) => pod === endpoint.pod)?.role ?? "member",
         }));
       }
     } else {
