@@ -79,7 +79,7 @@ try {
   process.exitCode = exitCodeOf(error);
   if (process.exitCode === exitCodes.interrupted) {
     process.stderr.write(
-      "\ninterrupted; `orrery destroy` removes what was made so far, with results that are not collected\n",
+      "\ninterrupted; `orrery destroy <experiment>` removes what was made so far, with results that are not collected\n",
     );
   } else if (!(error instanceof CommanderError)) {
     process.stderr.write(`\norrery: ${await textOf(error)}\n`);

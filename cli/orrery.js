@@ -9,6 +9,18 @@ import { fileURLToPath } from "node:url";
 // Compiling all modules anew would take a third of a short command's CPU time. Programs that Pulumi starts do the same.
 process.env.NODE_COMPILE_CACHE ??= join(tmpdir(), "orrery-compile-cache");
 
+// npm and npx start a command through a shell, which does not forward their signals. If that shell dies, the command stops.
+// Other parents are not watched, and neither is a script that uses `&`: their user may want the command to continue.
+const script = process.env.npm_lifecycle_script ?? "";
+if (/\borrery(\.js)?['"]?(\s|$)/.test(script) && !/(?<![&>])&(?![&>])|\bsetsid\b/.test(script)) {
+  const parent = process.ppid;
+  const watch = setInterval(() => {
+    if (process.ppid === parent) return;
+    clearInterval(watch);
+    process.kill(process.pid, "SIGTERM");
+  }, 200).unref();
+}
+
 const file = fileURLToPath(import.meta.url);
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 if (major > 22 || (major === 22 && minor >= 19)) {

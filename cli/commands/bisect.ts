@@ -10,7 +10,7 @@ import { readExperiment } from "../read-experiment.ts";
 import { carryOut, newRunId } from "../runs/carry-out.ts";
 import { StackRuns } from "../runs/stack-runs.ts";
 import { listed, wholeNumber } from "../terminal/options.ts";
-import { openSession, type ResultsOptions, type Session, targetCommand } from "../terminal/session.ts";
+import { openSession, type ResultsOptions, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
 interface BisectCommandOptions extends ResultsOptions {
   readonly good: string;
@@ -36,6 +36,7 @@ class InvalidRuns extends Error {}
 /** `orrery bisect <experiment>`: which image version made it worse? */
 export const command = targetCommand()
   .argument("<experiment>", "experiment file; its network.image is replaced")
+  .option(...setOption)
   .requiredOption("--good <image>", "a version that is good")
   .requiredOption("--bad <image>", "a later one that may be bad")
   .option("--candidates <list>", "the versions between them in order: with commas, or a file with one a line")
@@ -49,7 +50,7 @@ export const command = targetCommand()
     const session = openSession(options);
     const versions = await versionsOf(options);
     const thresholds = (options.threshold ?? []).map(parseThreshold);
-    const loaded = await readExperiment([file], session);
+    const loaded = await readExperiment([file], session, { ...(options.set && { set: options.set }) });
     const stack = new StackRuns(loaded, options, resolve(options.results), session);
     try {
       const result = await bisect(versions, (version, count) => runVersion(loaded, version, count, stack, session), {
@@ -79,13 +80,13 @@ export const command = targetCommand()
  * @throws InvalidRuns when as many as were wanted are invalid
  */
 async function runVersion(
-  { files }: LoadedExperiment,
+  { files, changes }: LoadedExperiment,
   version: string,
   count: number,
   stack: StackRuns,
   { console, signals }: Session,
 ): Promise<RunRecord[]> {
-  const loaded = await loadExperiment(files, { "network.image": version });
+  const loaded = await loadExperiment(files, { ...changes, "network.image": version });
   const runs: RunRecord[] = [];
   const invalid: string[] = [];
   while (runs.length < count) {

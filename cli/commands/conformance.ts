@@ -3,7 +3,7 @@ import { RunFailure } from "../../schema/errors.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { loadConformance } from "../../workloads/core/conformance.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { type CommonOptions, openSession, type Session } from "../terminal/session.ts";
+import { type CommonOptions, openSession, type Session, setOption } from "../terminal/session.ts";
 
 /**
  * `orrery conformance <system> <url>`: holds a server of others against the interface that our drivers use, or against what
@@ -12,10 +12,11 @@ import { type CommonOptions, openSession, type Session } from "../terminal/sessi
 export const command = new Command()
   .argument("<system>", "the network's system, or the file of an experiment that describes requests")
   .argument("<url>", "base URL of the server, e.g. http://localhost:7070")
+  .option(...setOption)
   .option("--json", "print the findings as JSON")
   .action(async (system: string, url: string, options: CommonOptions) => {
     const session = openSession(options);
-    const { name, parameters } = system.includes(".") ? await describedIn(system, session) : { name: system };
+    const { name, parameters } = system.includes(".") ? await describedIn(system, session, options) : { name: system };
     const checkServer = await loadConformance(name);
     // Connections of a user's module may stay open; this one runs once the command's errors are told.
     const end = () => setTimeout(() => process.exit(), 0);
@@ -29,7 +30,7 @@ export const command = new Command()
   });
 
 /** The system of an experiment, and what its runs say of the network. */
-async function describedIn(file: string, session: Session) {
-  const { network } = (await readExperiment([file], session, {})).experiment;
+async function describedIn(file: string, session: Session, options: CommonOptions) {
+  const { network } = (await readExperiment([file], session, options)).experiment;
   return { name: network.system, parameters: { ...systemOf(network).client?.(network) } };
 }

@@ -1,12 +1,12 @@
 import { findStack } from "../stack/find-stack.ts";
-import { type CommonOptions, deployedArgument, openSession, targetCommand } from "../terminal/session.ts";
+import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
 interface DestroyOptions extends CommonOptions {
   readonly remove?: boolean;
 }
 
 /** `orrery destroy <experiment or stack>`. */
-export const command = targetCommand()
+export const command = deployedCommand()
   .argument("<experiment>", deployedArgument)
   .option("--remove", "forget the stack and its configuration too")
   .action(async (argument: string, options: DestroyOptions) => {

@@ -7,13 +7,13 @@ import { carryOut, commandNames, helpText } from "../kv/commands.ts";
 import { readCommands } from "../kv/prompt.ts";
 import { DeployedStore } from "../kv/store.ts";
 import { findExperiment } from "../stack/find-stack.ts";
-import { type CommonOptions, deployedArgument, openSession, targetCommand } from "../terminal/session.ts";
+import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
 /** A request that no member takes is tried again for so long: while somebody waits, and while nobody does. */
 const retryMs = { waits: 5_000, later: 120_000 };
 
 /** `orrery kv <experiment> [command...]`: reads and writes keys of a deployed store, in words or at a prompt. */
-export const command = targetCommand()
+export const command = deployedCommand()
   .argument("<experiment>", deployedArgument)
   .argument("[command...]", "a command; without one they are read line by line")
   .addHelpText("after", `\nCommands:\n${helpText().replaceAll(/^/gm, "  ")}`)

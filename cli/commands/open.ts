@@ -18,10 +18,10 @@ import { findExperiment } from "../stack/find-stack.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import {
   deployedArgument,
+  deployedCommand,
   openSession,
   type ResultsOptions,
   type Session,
-  targetCommand,
 } from "../terminal/session.ts";
 
 interface OpenOptions extends ResultsOptions {
@@ -39,7 +39,7 @@ const ofNetworks = Object.values(systems).flatMap(({ pages }) =>
 const pages = new Map([...observed, ...ofNetworks].map((page) => [page.name, page]));
 
 /** `orrery open <page> [experiment]`: a page of an experiment or of what watches it, or a run's report. */
-export const command = targetCommand()
+export const command = deployedCommand()
   .addArgument(new Argument("<page>", "what to open").choices([...pages.keys(), "report"]))
   .argument("[experiment]", `${deployedArgument}; needed when several are deployed. For report: experiment/run-id`)
   .option("-o, --results <folder>", "folder of results, for report", "results")

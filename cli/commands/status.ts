@@ -6,12 +6,12 @@ import { type AnySystem, systems } from "../../schema/systems/index.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { memberStatuses, statusText } from "../cluster/member-status.ts";
 import { findStack, placeOf } from "../stack/find-stack.ts";
-import { type CommonOptions, deployedArgument, openSession, targetCommand } from "../terminal/session.ts";
+import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
 const outputsSchema = z.object({ namespace: z.string(), members: z.array(endpointSchema) });
 
 /** `orrery status <experiment>`: the members of a deployed network and how each is. */
-export const command = targetCommand()
+export const command = deployedCommand()
   .argument("<experiment>", deployedArgument)
   .action(async (experiment: string, options: CommonOptions) => {
     const session = openSession(options);

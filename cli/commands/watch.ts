@@ -8,10 +8,10 @@ import type { ExperimentStack } from "../stack/stack.ts";
 import { storedSettings } from "../stack/stack-file.ts";
 import { describeLive, type LiveView, liveView, renderLive, smoothRates } from "../terminal/live.ts";
 import { readerGone } from "../terminal/pipes.ts";
-import { type CommonOptions, deployedArgument, openSession, targetCommand } from "../terminal/session.ts";
+import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
 /** `orrery watch [experiment]`: a run in progress, seen from another terminal. Ends with the run; Ctrl-C ends it sooner. */
-export const command = targetCommand()
+export const command = deployedCommand()
   .argument("[experiment]", `${deployedArgument}; needless where there is one stack only`)
   .action(async (argument: string | undefined, options: CommonOptions) => {
     const session = openSession(options);

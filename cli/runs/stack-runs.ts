@@ -41,6 +41,7 @@ export class StackRuns {
 
   /** Destroys the network with its data, so that the next run has a new one. */
   protected async renew(loaded: LoadedExperiment): Promise<void> {
+    this.session.signals.command.throwIfAborted();
     const { stack } = this.#opened ?? (await openStack(loaded, this.options, this.session));
     await stack.destroy(this.session.signals);
     this.#deployment = undefined;
@@ -48,6 +49,7 @@ export class StackRuns {
 
   /** Readies the stack for a run of an experiment. */
   async request(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
+    this.session.signals.command.throwIfAborted();
     if (this.#opened === undefined || !this.isDeployed(loaded)) {
       const opened = await openStack(loaded, this.options, this.session);
       this.#opened = { ...opened, wasDeployed: this.wasDeployed ?? opened.wasDeployed };

@@ -97,6 +97,6 @@ function deployedAlready(name: string): InputError {
   return refusal(
     "name",
     rule,
-    `Run \`orrery destroy ${name}\` if nobody needs it, or \`orrery study --set name=<another>\`.`,
+    `Run \`orrery destroy ${name}\` if nobody needs it, or \`orrery study <file> --set name=<another>\`.`,
   );
 }

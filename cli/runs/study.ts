@@ -72,7 +72,8 @@ export async function carryOutStudy(
       console.info("the budget is spent; the same command goes on with the rest");
       break;
     }
-    await runs.make(settings, `about ${formatSeconds(left().ms / 1000)} left: ${settingsText(settings)}`);
+    const text = settingsText(settings) || study.base.experiment.name;
+    await runs.make(settings, `about ${formatSeconds(left().ms / 1000)} left: ${text}`);
   }
   return runs.record;
 }

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { refusal } from "../../schema/errors.ts";
-import { nameOfExperiment } from "../../schema/load.ts";
+import { loadExperiment, nameOfExperiment } from "../../schema/load.ts";
+import { standardInput } from "../../schema/text-file.ts";
 import { runningCluster } from "../../targets/registry.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { preparePulumi, targetName } from "../deployment/targets.ts";
@@ -25,7 +26,19 @@ export async function withStoredOptions<Options extends CommonOptions>(
 
 /** True for an argument that is an experiment file, not a name. Names of stacks may have dots, as contexts do. */
 const isFile = (argument: string): boolean =>
-  argument.includes("/") || (argument.includes(".") && existsSync(argument));
+  argument === standardInput || argument.includes("/") || (argument.includes(".") && existsSync(argument));
+
+/**
+ * Returns the name that an argument stands for. With `--set` the whole experiment is validated as for `run`, so that a
+ * misspelled `--set name=…` does not select the stack with the file's own name.
+ */
+async function nameIn(argument: string, { set }: CommonOptions): Promise<string> {
+  if (isFile(argument)) {
+    return set === undefined ? await nameOfExperiment(argument) : (await loadExperiment(argument, set)).experiment.name;
+  }
+  if (set === undefined) return argument;
+  throw refusal("--set", `it changes a file, and "${argument}" is a name.`, "Give the experiment file, or omit --set.");
+}
 
 /**
  * The experiment that an argument means: a file, the experiment's own name, or that of its stack.
@@ -36,7 +49,7 @@ export async function findExperiment<Options extends CommonOptions>(
   argument: string,
   options: Options,
 ): Promise<{ readonly name: string; readonly options: Options }> {
-  const name = isFile(argument) ? await nameOfExperiment(argument) : argument;
+  const name = await nameIn(argument, options);
   const stack = await storedSettings(name);
   const isStack = stack.target !== undefined && (await storedSettings(stackName(name, options))).target === undefined;
   if (!isStack) return { name, options: await withStoredOptions(name, options) };
@@ -84,10 +97,10 @@ export async function findStack(argument: string, options: CommonOptions, sessio
   for (const [flag, given] of Object.entries(idle)) {
     if (given !== undefined) session.console.warn(`${flag} changes nothing here: the stack is used as it was deployed`);
   }
+  const ofExperiment = stackName(await nameIn(argument, options), options);
   const pulumi = await preparePulumi(session);
   const open = async (name: string) => await ExperimentStack.open(name, pulumi, session.console);
   const isKnown = async (name: string) => (await storedSettings(name)).target !== undefined;
-  const ofExperiment = stackName(isFile(argument) ? await nameOfExperiment(argument) : argument, options);
   const isOfExperiment = await isKnown(ofExperiment);
   const isName = !isFile(argument) && (!isOfExperiment || (await isKnown(argument)));
   const named = isName ? await open(argument) : undefined;

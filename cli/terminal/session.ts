@@ -62,6 +62,9 @@ export const setOption = [
   setting,
 ] as const;
 
+/** A command for a deployed experiment. It accepts the `--set` of `run`, which can change the experiment's name. */
+export const deployedCommand = (): Command => targetCommand().option(...setOption);
+
 /** Options of commands that deploy an experiment or show what that would change. */
 export interface DeploymentOptions extends CommonOptions {
   readonly discardData?: boolean;

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { ExperimentStack } from "../../../cli/stack/stack.ts";
 import { fakeHome } from "../../support/fake-pulumi.ts";
 import { writeProgram } from "../toolchain/support.ts";
@@ -33,4 +33,20 @@ test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)("%s lets a command end in or
   });
   expect(await once(child, "close")).toEqual([0, null]);
   expect(output).toBe("ready children follow");
+});
+
+test("a command stops when the shell that npx started for it dies", async () => {
+  const command = [process.execPath, "cli/orrery.js", "ui", "--no-open", "--results", await fakeHome()];
+  const shell = spawn("sh", ["-c", '"$@"; exit', "sh", ...command], {
+    env: { ...process.env, npm_lifecycle_script: "'orrery'" },
+    stdio: ["ignore", "pipe", "ignore"],
+    detached: true,
+  });
+  let isClosed = false;
+  onTestFinished(() => void (isClosed || process.kill(-Number(shell.pid), "SIGKILL")));
+  await once(shell.stdout, "data");
+  shell.kill("SIGTERM");
+  // The pipe closes only when the command, which inherited it, has exited too.
+  expect(await once(shell, "close")).toEqual([null, "SIGTERM"]);
+  isClosed = true;
 });

@@ -1,9 +1,17 @@
+import { writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { renderStudy } from "../../../analysis/study/page.ts";
+import { studyText } from "../../../analysis/study/words.ts";
 import type { StudyRunner } from "../../../cli/runs/recorded-runs.ts";
+import { StackRuns } from "../../../cli/runs/stack-runs.ts";
 import { carryOutStudy, isComplete, newRecord } from "../../../cli/runs/study.ts";
+import { createConsole } from "../../../cli/terminal/console.ts";
+import { Interrupted } from "../../../cli/terminal/interrupt.ts";
 import { loadStudy } from "../../../schema/study/load.ts";
 import { type StudyRecord, settingsText } from "../../../schema/study/record.ts";
 import { clock, SimulatedRuns } from "../../support/studies.ts";
+import { temporaryFolder } from "../toolchain/support.ts";
 
 const study = await loadStudy("examples/study-kv.yaml");
 const network = { capacity: 2_000, noise: 0.05 };
@@ -64,4 +72,23 @@ test("invalid runs are repeated and counted, and a combination without valid one
   const none = await carryOut(newRecord(study, new Date(0)), new SimulatedRuns({ ...network, invalid: () => true }));
   expect(none.runs).toHaveLength(27);
   expect(isComplete(study, none)).toBe(true);
+});
+
+test("a study with repeat and without vary runs the same experiment several times", async () => {
+  const file = join(await temporaryFolder(), "again.yaml");
+  await writeFile(file, `schema: orrery/study/v1\nexperiment: ${resolve("examples/kv.yaml")}\nrepeat: 4\n`);
+  const repeated = await loadStudy(file);
+  const console = { info: () => undefined, warn: () => undefined };
+  const means = { runner: new SimulatedRuns(network), save: async () => undefined, console, now: clock() };
+  const record = await carryOutStudy(repeated, newRecord(repeated, new Date(0)), means);
+  expect(record.runs.map(({ settings }) => settings)).toEqual([{}, {}, {}, {}]);
+  expect(isComplete(repeated, record)).toBe(true);
+  expect(studyText(record)).toContain("4 runs: 4 passed");
+  expect(renderStudy(record)).toContain(record.runs[3]?.run);
+});
+
+test("no further run starts after an interrupt", async () => {
+  const signals = { command: AbortSignal.abort(new Interrupted()), children: new AbortController().signal };
+  const runs = new StackRuns(study.base, { target: "none" }, "results", { console: createConsole(true), signals });
+  await expect(runs.request(study.base, "next")).rejects.toThrow(Interrupted);
 });
