@@ -1,6 +1,6 @@
 import type { CoreV1Api, CoreV1Event, V1Container, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
 import type { PodCommand } from "../../schema/run.ts";
-import { killedExitCode } from "../../workloads/conductor/pod.ts";
+import { killedExitCode, lastingStatuses } from "../../workloads/conductor/pod.ts";
 import { listeningProblem, listSockets } from "./listening.ts";
 
 /** Programs that wait for each other may end a few times before all of them run; Kubernetes waits longer each time. */
@@ -109,7 +109,7 @@ export async function explain(access: ProgramAccess, pod: V1Pod, failure: Progra
 }
 
 const containerOf = ({ spec }: V1Pod, { container }: ProgramFailure): V1Container | undefined =>
-  spec?.containers.find(({ name }) => name === container.name);
+  [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].find(({ name }) => name === container.name);
 
 async function unreadyRemedy(access: ProgramAccess, pod: string, container: V1Container | undefined): Promise<string> {
   const { tcpSocket, httpGet } = container?.readinessProbe ?? {};
@@ -129,8 +129,14 @@ export const programFailures = (
   sinceMs: number,
   nowMs: number = Date.now(),
 ): ProgramFailure[] =>
-  (pod.status?.containerStatuses ?? []).flatMap(
+  [...failedInitContainers(pod), ...lastingStatuses(pod)].flatMap(
     (status) => endOf(status, sinceMs) ?? unreadinessOf(status, pod, warnings, sinceMs, nowMs) ?? [],
+  );
+
+/** An init container that is not a sidecar is meant to end, but with exit code 0. */
+const failedInitContainers = (pod: V1Pod): V1ContainerStatus[] =>
+  (pod.status?.initContainerStatuses ?? []).filter(
+    (status) => !lastingStatuses(pod).includes(status) && status.state?.terminated?.exitCode !== 0,
   );
 
 /** Messages of runtimes about a program that is not in the image, or is none. */
@@ -184,7 +190,7 @@ function unreadinessOf(
   if (lastedMs < slowStartMs) return undefined;
   const failure = warnings.findLast(
     ({ reason, involvedObject: { uid, fieldPath } }) =>
-      reason === "Unhealthy" && uid === pod.metadata?.uid && fieldPath === `spec.containers{${name}}`,
+      reason === "Unhealthy" && uid === pod.metadata?.uid && fieldPath?.endsWith(`{${name}}`),
   );
   if (failure === undefined) return undefined;
   const isFinal = lastedMs >= unreadyMs;

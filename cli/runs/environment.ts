@@ -1,6 +1,7 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import { type Environment, environmentSchema } from "../../schema/results.ts";
 import { coreApi, serverVersion } from "../../targets/kube-client.ts";
+import { lastingStatuses } from "../../workloads/conductor/pod.ts";
 import type { PreparedTarget } from "../deployment/targets.ts";
 
 /** Describes the place of a run: cluster, nodes, images with the digests that really run, versions of all programs. */
@@ -17,7 +18,7 @@ export async function describeEnvironment(
   ]);
   const images = new Map<string, Environment["images"][number]>();
   for (const pod of pods.items) {
-    for (const status of pod.status?.containerStatuses ?? []) {
+    for (const status of lastingStatuses(pod)) {
       const digest = /sha256:[0-9a-f]{64}/.exec(status.imageID)?.[0] ?? null;
       images.set(`${status.name} ${status.image}`, { name: status.name, image: status.image, digest });
     }

@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { CoreV1Api, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
 import { networkSelector } from "../../schema/member-pods.ts";
 import type { MemberPod } from "../../schema/run-journal.ts";
-import { isMember } from "../../workloads/conductor/pod.ts";
+import { isMember, lastingStatuses } from "../../workloads/conductor/pod.ts";
 import { isReady } from "../cluster/pods.ts";
 import type { RunJournal } from "./journal.ts";
 
@@ -36,7 +36,7 @@ export function podNotes(api: Api, namespace: string, { note }: Pick<RunJournal,
     if (now !== known) note({ pods });
     known = now;
     for (const pod of items) {
-      for (const status of pod.status?.containerStatuses?.filter(isMember) ?? []) {
+      for (const status of lastingStatuses(pod).filter(isMember)) {
         const end = status.state?.terminated ?? status.lastState?.terminated;
         const key = `${pod.metadata?.uid} ${status.name} ${end?.containerID}`;
         if (end === undefined || !(Number(end.finishedAt) >= sinceMs) || told.has(key)) continue;
@@ -49,7 +49,7 @@ export function podNotes(api: Api, namespace: string, { note }: Pick<RunJournal,
 }
 
 function memberPod({ metadata, spec, status }: V1Pod): MemberPod {
-  const containers = (status?.containerStatuses ?? []).filter(isMember);
+  const containers = lastingStatuses({ spec, status }).filter(isMember);
   return {
     pod: metadata?.name ?? "",
     image: spec?.containers.find(isMember)?.image ?? "",

@@ -4,7 +4,7 @@ import { messageOf } from "../../schema/errors.ts";
 import { networkComponent, type PodRecord, type WatchedPods } from "../../schema/member-pods.ts";
 import type { RunSpec } from "../../schema/run.ts";
 import type { Kubernetes } from "./kubernetes.ts";
-import { isMember, isReady, type PodObject, revisionOf } from "./pod.ts";
+import { isMember, isReady, lastingContainers, lastingStatuses, type PodObject, revisionOf } from "./pod.ts";
 
 /** Pause before the API server is asked again. */
 const retryMs = 1_000;
@@ -110,15 +110,17 @@ interface Sight {
 /** Brings the record of a pod up to date. */
 function notePod(records: PodRecord[], pod: PodObject, { isFirst, isDeleted, nowMs }: Sight): void {
   const { metadata, spec, status = {} } = pod;
-  const statuses = (status.containerStatuses ?? []).filter(isMember);
+  const statuses = lastingStatuses(pod).filter(isMember);
   let record = records.find(({ uid }) => uid === metadata.uid);
   if (record === undefined) {
     const restarts = new Map(statuses.map(({ name, restartCount = 0 }) => [name, restartCount]));
     record = {
       ...{ pod: metadata.name, uid: metadata.uid, node: null, revision: revisionOf(pod) },
-      containers: spec.containers.filter(isMember).map(({ name, image = "" }) => {
-        return { name, image, digest: null, endedBefore: isFirst ? (restarts.get(name) ?? 0) : 0 };
-      }),
+      containers: lastingContainers(spec)
+        .filter(isMember)
+        .map(({ name, image = "" }) => {
+          return { name, image, digest: null, endedBefore: isFirst ? (restarts.get(name) ?? 0) : 0 };
+        }),
       ...{ seenAtMs: nowMs, readyAtMs: null, goneAtMs: null, goneBecause: null, ends: [] },
     };
     records.push(record);

@@ -18,7 +18,7 @@ export interface Pod {
   readonly trouble: string | null;
   /** The kubelet's reason for the last end of a container. */
   readonly ended?: string | undefined;
-  /** Number of times its containers were started again. */
+  /** Number of times its containers were started again, sidecars left out. */
   readonly restarts: number;
   /** CPU limits that its containers are to have, sidecars left out. */
   readonly cpu: readonly ContainerCpu[];
@@ -40,6 +40,12 @@ const containerState = z
   .optional();
 const cpuSchema = z.object({ cpu: z.string().optional() }).optional();
 const resourcesSchema = z.object({ requests: cpuSchema, limits: cpuSchema }).optional();
+const containerSchema = z.object({
+  name: z.string(),
+  image: z.string().optional(),
+  resources: resourcesSchema,
+  restartPolicy: z.string().optional(),
+});
 const containerStatus = z.object({
   name: z.string(),
   image: z.string().optional(),
@@ -69,7 +75,8 @@ export const podSchema = z.object({
   spec: z.object({
     nodeName: z.string().optional(),
     volumes: z.array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string() }).optional() })).optional(),
-    containers: z.array(z.object({ name: z.string(), image: z.string().optional(), resources: resourcesSchema })),
+    containers: z.array(containerSchema),
+    initContainers: z.array(containerSchema).optional(),
   }),
   status: z
     .object({
@@ -79,6 +86,7 @@ export const podSchema = z.object({
       podIP: z.string().optional(),
       conditions: z.array(conditionSchema).optional(),
       containerStatuses: z.array(containerStatus).optional(),
+      initContainerStatuses: z.array(containerStatus).optional(),
     })
     .optional(),
 });
@@ -87,6 +95,28 @@ export type PodObject = z.output<typeof podSchema>;
 
 /** False for containers that are there for faults only. */
 export const isMember = ({ name }: { readonly name: string }) => name !== podShell.container && name !== linkProbes;
+
+interface Named {
+  readonly name: string;
+  readonly restartPolicy?: string | undefined;
+}
+type Lists<Key extends string, Item> = { readonly [key in Key]?: readonly Item[] | undefined } | undefined;
+
+/** Returns the containers that run as long as their pod: the regular ones, then the sidecars, which are init containers. */
+export const lastingContainers = <Container extends Named>(spec: Lists<"containers" | "initContainers", Container>) => [
+  ...(spec?.containers ?? []),
+  ...(spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always"),
+];
+
+/** Returns the statuses of {@link lastingContainers}. */
+export function lastingStatuses<Status extends Named>(pod: {
+  readonly spec?: Lists<"containers" | "initContainers", Named>;
+  readonly status?: Lists<"containerStatuses" | "initContainerStatuses", Status>;
+}): Status[] {
+  const names = new Set(lastingContainers(pod.spec).map(({ name }) => name));
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
+  return [...containerStatuses, ...initContainerStatuses.filter(({ name }) => names.has(name))];
+}
 
 export const isReady = ({ status }: PodObject): boolean =>
   status?.conditions?.some(({ type, status: value }) => type === "Ready" && value === "True") === true;
@@ -119,7 +149,8 @@ export function podOf(pod: PodObject): Pod {
     ready: isReady(pod) && metadata.deletionTimestamp === undefined,
     revision: revisionOf(pod),
     set: metadata.ownerReferences?.find(({ kind }) => kind === "StatefulSet")?.name ?? null,
-    trouble: containers.map(troubleOf).find((one) => one !== null) ?? null,
+    trouble:
+      [...(status?.initContainerStatuses ?? []), ...containers].map(troubleOf).find((one) => one !== null) ?? null,
     restarts: containers.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0),
     ended: containers.map(({ state, lastState }) => (state?.terminated ?? lastState?.terminated)?.reason).find(Boolean),
     killed: containers.some(({ state }) => state?.terminated?.exitCode === killedExitCode),

@@ -104,3 +104,18 @@ test.each([
 ])("where a program listens is told: %j", (sockets, text) => {
   expect(listeningProblem(sockets, 8080)).toMatch(text);
 });
+
+test("a sidecar or init container that keeps crashing is reported, and an init container that completed is not", async () => {
+  const asInit = ({ metadata = {}, status }: V1Pod, settings: object = {}): V1Pod[] => [
+    {
+      metadata,
+      spec: { containers: [], initContainers: [{ name: "member", image, ...settings }] },
+      status: { initContainerStatuses: status?.containerStatuses ?? [] },
+    },
+  ];
+  expect(await textFor("panic", asInit(pod(5), { restartPolicy: "Always" }))).toContain("has ended 5 times");
+  expect(await textFor("panic", asInit(pod(5)))).toContain("has ended 5 times");
+  expect(
+    await textFor("", asInit(pod(5, { terminated: { exitCode: 0, finishedAt: new Date(60_000) } }))),
+  ).toBeUndefined();
+});

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PodRecord, WatchedPods } from "../../../schema/member-pods.ts";
-import type { PodObject } from "../../../workloads/conductor/pod.ts";
+import { type PodObject, podSchema } from "../../../workloads/conductor/pod.ts";
 import { PodWatch } from "../../../workloads/conductor/pod-watch.ts";
 
 const digest = `sha256:${"a".repeat(64)}`;
@@ -82,7 +82,7 @@ test.each<[string, Status, string]>([
   expect(pods).toMatchObject([{ goneAtMs: 2000, goneBecause }]);
 });
 
-test("each end of a container is kept once, those before the watch and those of sidecars are not", async () => {
+test("each end of a container is kept once, those before the watch and those of the shell are not", async () => {
   const oom = { exitCode: 137, reason: "OOMKilled" };
   const failed = { exitCode: 3, reason: "Error" };
   const { pods } = await watched(
@@ -122,4 +122,23 @@ test("a conductor that is started again goes on with the records", async () => {
   const { pods } = await watched([[podOf("kv-0"), podOf("kv-1")]]);
   const later = await watched([[podOf("kv-0", { uid: "second" }), podOf("kv-1")]], pods);
   expect(later.pods).toMatchObject([{ goneAtMs: 1000 }, { goneAtMs: null }, { uid: "second", goneAtMs: null }]);
+});
+
+test("sidecars are recorded with their crashes, and init containers that are meant to end are not", async () => {
+  const withSidecar = (ipfs: Partial<Container>): PodObject => {
+    const prepare = { name: "prepare", state: { terminated: { exitCode: 0 } } };
+    const pod = podOf("kv-0", {
+      status: { initContainerStatuses: [prepare, { name: "ipfs", state: { running: {} }, ...ipfs }] },
+    });
+    const initContainers = [{ name: "prepare" }, { name: "ipfs", restartPolicy: "Always" }];
+    return podSchema.parse({ ...pod, spec: { ...pod.spec, initContainers } });
+  };
+  const panic = { exitCode: 2, reason: "Error" };
+  const { pods } = await watched([
+    [withSidecar({})],
+    [withSidecar({ restartCount: 1, lastState: { terminated: panic } })],
+  ]);
+  expect(pods).toMatchObject([
+    { containers: [{ name: "kv" }, { name: "ipfs" }], ends: [{ container: "ipfs", ...panic }] },
+  ]);
 });
