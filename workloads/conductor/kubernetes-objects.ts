@@ -87,10 +87,22 @@ export const statefulSetSchema = z.object({
 export type StatefulSet = z.output<typeof statefulSetSchema>;
 export const configMapSchema = z.object({ data: z.record(z.string(), z.string()).optional() });
 
+/** A request for a container's log. */
+export interface LogRequest {
+  readonly pod: string;
+  readonly container: string;
+  /** ms since 1970. The API server rounds it down to a second. */
+  readonly fromMs: number;
+  /** The log before the last restart, the current log as it is now, or the current log until the container ends. */
+  readonly part: "previous" | "current" | "follow";
+}
+
 /** A line of a container, with its time as the kubelet writes it: texts that sort by time. */
 export interface LoggedLine {
   readonly at: string;
   readonly text: string;
+  /** The response ended before a newline. */
+  readonly isUnterminated?: boolean;
 }
 
 /** A claim on a volume. */

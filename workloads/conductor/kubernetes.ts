@@ -10,6 +10,7 @@ import {
   type Kubelet,
   type Labels,
   type LoggedLine,
+  type LogRequest,
   type NetworkChaosState,
   networkChaosListSchema,
   nodeListSchema,
@@ -25,6 +26,7 @@ import {
   watchEventSchema,
 } from "./kubernetes-objects.ts";
 import { type ContainerCpu, type Pod, type PodObject, podOf, podSchema } from "./pod.ts";
+import { linesOf, loggedLines } from "./response-lines.ts";
 
 const networkChaosApi = "chaos-mesh.org/v1alpha1";
 
@@ -108,27 +110,24 @@ export class Kubernetes {
   }
 
   /**
-   * Lines that a container writes, from a second on until it ends; those of before are told first.
+   * Yields the lines of a container in the order of its log file.
    *
-   * @throws Error when there is no such container yet
+   * @throws Error when there is no such container, or the kubelet cannot read its log
    */
   async *logLines(
     namespace: string,
-    { pod, container, fromMs }: { readonly pod: string; readonly container: string; readonly fromMs: number },
+    { pod, container, fromMs, part }: LogRequest,
     signal: AbortSignal,
   ): AsyncGenerator<LoggedLine> {
     const query = new URLSearchParams({
-      ...{ container, follow: "true", timestamps: "true" },
+      ...{ container, follow: `${part === "follow"}`, previous: `${part === "previous"}`, timestamps: "true" },
       sinceTime: new Date(fromMs).toISOString().replace(/\.\d+/, ""),
     });
     const url = new URL(`/api/v1/namespaces/${namespace}/pods/${pod}/log?${query}`, this.#access.url);
     const headers = { authorization: `Bearer ${await this.#token()}` };
     const { statusCode, body } = await request(url, { dispatcher: this.#following, signal, headers });
     if (statusCode >= 300) json({ status: statusCode, text: await body.text() }, `the log of ${pod}`);
-    for await (const line of linesOf(body.setEncoding("utf8"))) {
-      const end = line.indexOf(" ");
-      yield { at: line.slice(0, end), text: line.slice(end + 1) };
-    }
+    yield* loggedLines(body.setEncoding("utf8"));
   }
 
   async *#watchPods(
@@ -141,7 +140,9 @@ export class Kubernetes {
     const headers = { authorization: `Bearer ${await this.#token()}`, accept: "application/json" };
     const { statusCode, body } = await request(url, { dispatcher: this.#agent, signal, headers });
     if (statusCode >= 300) json({ status: statusCode, text: await body.text() }, `watching pods of ${namespace}`);
-    for await (const line of linesOf(body.setEncoding("utf8"))) yield watchEventSchema.parse(JSON.parse(line));
+    for await (const { text, isUnterminated } of linesOf(body.setEncoding("utf8"))) {
+      if (!isUnterminated) yield watchEventSchema.parse(JSON.parse(text));
+    }
   }
 
   /**
@@ -325,16 +326,6 @@ export class Kubernetes {
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
     return { status: answer.statusCode, text: await answer.body.text() };
-  }
-}
-
-/** Whole lines of a text that arrives in pieces. */
-async function* linesOf(chunks: AsyncIterable<unknown>): AsyncGenerator<string> {
-  let text = "";
-  for await (const chunk of chunks) {
-    const lines = (text + String(chunk)).split("\n");
-    text = lines.pop() ?? "";
-    yield* lines;
   }
 }
 

@@ -1,26 +1,20 @@
 import { createWriteStream, statSync, type WriteStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type LogLine, logFile } from "../../schema/log-lines.ts";
 import type { PodRecord } from "../../schema/member-pods.ts";
 import type { ConductorResult } from "../../schema/results.ts";
 import type { RunSpec } from "../../schema/run.ts";
+import { ContainerLog, type LogSource } from "./container-log.ts";
 import type { Kubernetes } from "./kubernetes.ts";
-import type { LoggedLine } from "./kubernetes-objects.ts";
 import type { RunStore } from "./store.ts";
 
-/** Pause before new pods are looked for, and before a container that has ended is asked again. */
+/** Pause before new pods are looked for, and before a log is requested again. */
 const pauseMs = 500;
-/** The last lines of containers arrive within this, once the load is over. */
-const lastLinesMs = 2_000;
+/** Lines are collected for this many pauses after the load, because a member may report its last operations late. */
+const finalPauses = 4;
 
-export interface MemberLogsDependencies {
-  /** Lines of a container from a moment on, until it ends. */
-  readonly lines: (
-    which: { readonly pod: string; readonly container: string; readonly fromMs: number },
-    signal: AbortSignal,
-  ) => AsyncIterable<LoggedLine>;
+export interface MemberLogsDependencies extends LogSource {
   /** The network's pods so far; it grows. */
   readonly pods: readonly PodRecord[];
   /** File that the lines are added to, one JSON text each. */
@@ -30,7 +24,7 @@ export interface MemberLogsDependencies {
 }
 
 interface Following {
-  readonly kubernetes: Pick<Kubernetes, "logLines">;
+  readonly kubernetes: Pick<Kubernetes, "logLines" | "pod">;
   readonly now: () => number;
   /** Is told of each line. */
   readonly notice: (line: LogLine) => void;
@@ -48,9 +42,11 @@ export function followMembers(
   { kubernetes, now, notice }: Following,
 ): () => Promise<ConductorResult["logs"]> {
   if (logs === undefined) return async () => undefined;
+  const fromMs = now();
   const following = store.growing(logFile).then((file) => {
     const lines: MemberLogsDependencies["lines"] = (which, signal) => kubernetes.logLines(namespace, which, signal);
-    return new MemberLogs(now(), { file, limitBytes: logs.limitBytes, pods, lines, notice });
+    const uidOf = async (name: string) => (await kubernetes.pod(namespace, name))?.uid;
+    return new MemberLogs(fromMs, { file, limitBytes: logs.limitBytes, pods, lines, uidOf, pauseMs, notice });
   });
   following.catch(() => undefined); // told in the end
   return async () => {
@@ -77,8 +73,10 @@ export class MemberLogs {
   /** @param fromMs Earlier lines are left out; ms since 1970 */
   constructor(fromMs: number, dependencies: MemberLogsDependencies) {
     this.#dependencies = dependencies;
-    this.#bytes = statSync(dependencies.file, { throwIfNoEntry: false })?.size ?? 0;
-    if (this.#bytes > 0) this.#miss("the conductor was started again while the run lasted");
+    const earlier = statSync(dependencies.file, { throwIfNoEntry: false });
+    this.#bytes = earlier?.size ?? 0;
+    // Even if the file is empty, members may have written lines while no conductor was running.
+    if (earlier !== undefined) this.#miss("the conductor was started again while the run lasted");
     this.#output = createWriteStream(dependencies.file, { flags: "a", flush: true });
     this.#output.on("error", (error) => this.#miss(`they could not be kept: ${messageOf(error)}`));
     this.#watching = this.#watch(fromMs);
@@ -86,7 +84,7 @@ export class MemberLogs {
 
   /** Waits for the last lines. @returns the reason why some may be missing; undefined when none are */
   async end(): Promise<string | undefined> {
-    await sleep(lastLinesMs);
+    await sleep(finalPauses * this.#dependencies.pauseMs);
     this.#over.abort();
     await this.#watching;
     await Promise.all(this.#followed.values());
@@ -96,39 +94,22 @@ export class MemberLogs {
 
   async #watch(fromMs: number): Promise<void> {
     const { signal } = this.#over;
-    while (!signal.aborted) {
-      for (const { pod, containers } of this.#dependencies.pods) {
-        for (const { name } of containers) {
-          const key = `${pod} ${name}`;
-          if (!this.#followed.has(key)) this.#followed.set(key, this.#follow(pod, name, fromMs));
+    for (;;) {
+      for (const record of this.#dependencies.pods) {
+        for (const { name } of record.containers) {
+          const key = `${record.uid} ${name}`;
+          if (!this.#followed.has(key)) this.#followed.set(key, this.#follow(record, name, fromMs));
         }
       }
-      await sleep(pauseMs, undefined, { signal }).catch(() => undefined); // told to end
+      if (signal.aborted) return;
+      await sleep(this.#dependencies.pauseMs, undefined, { signal }).catch(() => undefined); // the run is over
     }
   }
 
-  /** Follows the containers that have this name one after the other. */
-  async #follow(pod: string, container: string, fromMs: number): Promise<void> {
-    const { signal } = this.#over;
-    let last = "";
-    let told = "";
-    while (!signal.aborted) {
-      try {
-        const which = { pod, container, fromMs: last === "" ? fromMs : Date.parse(last) };
-        for await (const { at, text } of this.#dependencies.lines(which, signal)) {
-          // The API server knows only seconds, and begins with lines that are here already.
-          if (at <= last || Date.parse(at) < fromMs) continue;
-          last = at;
-          this.#keep({ atMs: Date.parse(at), pod, container, text });
-        }
-      } catch (error) {
-        const reason = messageOf(error);
-        if (!signal.aborted && reason !== told) log("info", "a log cannot be read now", { pod, container, reason });
-        told = reason;
-      }
-      await sleep(pauseMs, undefined, { signal }).catch(() => undefined); // told to end
-    }
-    if (last === "" && told !== "") this.#miss(`those of ${pod} could not be read: ${told}`);
+  async #follow(record: PodRecord, container: string, fromMs: number): Promise<void> {
+    const log = new ContainerLog(record, container, fromMs, this.#dependencies, (line) => this.#keep(line));
+    const problem = await log.follow(this.#over.signal);
+    if (problem !== undefined) this.#miss(problem);
   }
 
   #keep(line: LogLine): void {

@@ -1,0 +1,148 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { log } from "../../nodes/shared/log.ts";
+import { messageOf } from "../../schema/errors.ts";
+import type { LogLine } from "../../schema/log-lines.ts";
+import type { PodRecord } from "../../schema/member-pods.ts";
+import type { LoggedLine, LogRequest } from "./kubernetes-objects.ts";
+import { LogCursor } from "./log-cursor.ts";
+
+/** Time limit and number of attempts for a request that does not follow the log. */
+const readLimitMs = 10_000;
+const finalAttempts = 3;
+
+export interface LogSource {
+  readonly lines: (request: LogRequest, signal: AbortSignal) => AsyncIterable<LoggedLine>;
+  /** Returns the UID of the pod that has this name now. Logs are requested by name, which a replacement pod reuses. */
+  readonly uidOf: (pod: string) => Promise<string | undefined>;
+  /** Pause before a request is repeated. */
+  readonly pauseMs: number;
+}
+
+/** Reads the log of one container of one pod across restarts and reconnects, and detects gaps in it. */
+export class ContainerLog {
+  readonly #record: PodRecord;
+  readonly #container: string;
+  readonly #fromMs: number;
+  readonly #source: LogSource;
+  readonly #keep: (line: LogLine) => void;
+  readonly #cursor = new LogCursor();
+  /** A line without a newline. The next response may contain more of it. */
+  #unterminated: LoggedLine | undefined;
+  /** Why the last attempt did not reach the end of the log; undefined if it did. */
+  #failure: string | undefined = "the pod was gone before its log was requested";
+  /** How reading stopped, until a response proves that it continues at the same line. */
+  #interruption: "ended" | "broken" | undefined;
+  /** Number of times that a stream ended and another log file followed. Each restart of the container explains one. */
+  #fileChanges = 0;
+  #hasGap = false;
+
+  /** @param fromMs Earlier lines are left out; ms since 1970 */
+  constructor(record: PodRecord, container: string, fromMs: number, source: LogSource, keep: (line: LogLine) => void) {
+    this.#record = record;
+    this.#container = container;
+    this.#fromMs = fromMs;
+    this.#source = source;
+    this.#keep = keep;
+  }
+
+  /** Follows the log until the pod is gone or the signal aborts. @returns why lines may be missing; undefined if none are */
+  async follow(over: AbortSignal): Promise<string | undefined> {
+    let isGone = false;
+    while (!isGone && !over.aborted) {
+      isGone = await this.#attempt(over);
+      if (!isGone) await sleep(this.#source.pauseMs, undefined, { signal: over }).catch(() => undefined); // the run is over
+    }
+    // An open stream may be stalled or behind. Only a response that ends proves that every line was read.
+    const hasStarted = this.#hasStarted();
+    for (let attempt = 1; !isGone; attempt += 1) {
+      isGone = await this.#attempt();
+      if (this.#failure === undefined || !hasStarted || attempt === finalAttempts) break;
+      await sleep(this.#source.pauseMs);
+    }
+    this.#flush();
+    const name = `container ${this.#container} of ${this.#record.pod}`;
+    if (this.#failure !== undefined && hasStarted)
+      return `the log of ${name} could not be read to its end: ${this.#failure}`;
+    // The stream of a deleted pod ends with its container, and no later response can confirm that.
+    if (this.#interruption === "broken" || (this.#interruption === "ended" && !isGone)) this.#noteFileChange();
+    return this.#hasGap || this.#fileChanges > this.#restarts()
+      ? `the log of ${name} was rotated or replaced before it was read to its end`
+      : undefined;
+  }
+
+  /**
+   * Reads the rest of the previous container's log, then the current log.
+   *
+   * @param following Keeps the request open until this signal aborts
+   * @returns true if the pod is gone, so that no more lines can be read
+   */
+  async #attempt(following?: AbortSignal): Promise<boolean> {
+    const { pod, uid } = this.#record;
+    try {
+      if ((await this.#source.uidOf(pod)) !== uid) return true;
+      const attempt = { isContinuous: this.#cursor.isAtStart };
+      // This fails unless the container has restarted. If it fails otherwise, the current log does not continue at the cursor.
+      await this.#read("previous", attempt, AbortSignal.timeout(readLimitMs)).catch(() => undefined);
+      await this.#read(following ? "follow" : "current", attempt, following ?? AbortSignal.timeout(readLimitMs));
+      this.#failure = undefined;
+      if (following === undefined || following.aborted) return false;
+      this.#interruption ??= "ended";
+      return this.#record.goneAtMs !== null;
+    } catch (error) {
+      if (following?.aborted) return false;
+      const reason = messageOf(error);
+      if (reason !== this.#failure)
+        log("info", "a log cannot be read now", { pod, container: this.#container, reason });
+      this.#failure = reason;
+      this.#interruption = "broken";
+      return false;
+    }
+  }
+
+  async #read(part: LogRequest["part"], attempt: { isContinuous: boolean }, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const replay = this.#cursor.replay();
+    const fromMs = Math.max(this.#fromMs, this.#cursor.resumeAtMs);
+    for await (const line of this.#source.lines(
+      { pod: this.#record.pod, container: this.#container, fromMs, part },
+      signal,
+    )) {
+      const isNew = replay.isNew(line);
+      if (!isNew && !replay.isContinuous) continue;
+      if (!replay.isContinuous && !attempt.isContinuous) this.#noteFileChange();
+      attempt.isContinuous = true;
+      this.#interruption = undefined;
+      if (!isNew) continue;
+      this.#hasGap ||= replay.isInconsistent && part !== "previous"; // the node's clock was set back
+      if (this.#unterminated?.at !== line.at) this.#flush();
+      this.#unterminated = line;
+      if (line.isUnterminated !== true) this.#flush();
+    }
+  }
+
+  #flush(): void {
+    const line = this.#unterminated;
+    if (line === undefined) return;
+    this.#unterminated = undefined;
+    this.#cursor.advance(line);
+    const atMs = Date.parse(line.at);
+    if (atMs >= this.#fromMs) this.#keep({ atMs, pod: this.#record.pod, container: this.#container, text: line.text });
+  }
+
+  #noteFileChange(): void {
+    if (this.#cursor.isAtStart) return;
+    if (this.#interruption === "ended") this.#fileChanges += 1;
+    else this.#hasGap = true;
+  }
+
+  #restarts(): number {
+    return this.#record.ends.filter(({ container }) => container === this.#container).length;
+  }
+
+  /** A container that never started has no log. */
+  #hasStarted(): boolean {
+    const { readyAtMs, containers } = this.#record;
+    const hasImage = containers.some(({ name, digest }) => name === this.#container && digest !== null);
+    return readyAtMs !== null || hasImage || this.#restarts() > 0 || !this.#cursor.isAtStart;
+  }
+}
