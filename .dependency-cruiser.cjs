@@ -59,7 +59,7 @@ module.exports = {
       from: { path: "^schema/" },
       to: {
         dependencyTypes: ["npm", "npm-dev"],
-        pathNot: "node_modules/(zod|yaml|@marcbachmann/cel-js|@prometheus-io/lezer-promql)/",
+        pathNot: "node_modules/(zod|yaml|re2js|@marcbachmann/cel-js|@prometheus-io/lezer-promql)/",
       },
     },
     {

@@ -1,4 +1,5 @@
 import type { Experiment } from "../schema/experiment.ts";
+import type { LogLine } from "../schema/log-lines.ts";
 import type { Objective } from "../schema/objectives.ts";
 import type { MetricsFile } from "../schema/observed.ts";
 import type { ConductorResult } from "../schema/results.ts";
@@ -28,6 +29,8 @@ export interface MeasuredRun extends Protocol {
   readonly observed: MetricsFile | null;
   /** Lines of members that objectives count. */
   readonly logged: readonly MatchingLines[];
+  /** The first log lines in which a shell or a supervisor reports a crash. */
+  readonly crashReports: readonly LogLine[];
   /** ms since 1970 on the conductor's clock. */
   readonly startAtMs: number;
   /** Start of the measure phase, the same way. */

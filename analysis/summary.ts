@@ -94,6 +94,7 @@ function wholeRun(data: RunData): WholeRun | null {
     workers,
     observed: data.observed,
     logged: data.logged,
+    crashReports: data.crashReports,
     startAtMs,
     measureFromMs,
     objectives: experiment.objectives,

@@ -5,6 +5,7 @@ import { meetingProblems } from "./fault-meetings.ts";
 import { occurrences } from "./fault-times.ts";
 import { type Finding, found, orLess, orMore, toProblem } from "./fixes.ts";
 import { linkProblems, memberProblems } from "./link-problems.ts";
+import { logProblems, logWarnings } from "./log-problems.ts";
 import { objectiveProblems, objectiveWarnings } from "./objective-problems.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
 
@@ -32,6 +33,7 @@ export function crossFieldProblems(experiment: Experiment): Problem[] {
     ...meetingProblems(faults, system.members(network)),
     ...objectiveProblems(experiment, system),
     ...observeProblems(experiment, system),
+    ...logProblems(experiment),
   ];
   return findings.map(toProblem);
 }
@@ -192,5 +194,9 @@ const observeProblems = ({ observe }: Experiment, system: AnySystem): Finding[] 
 export function experimentWarnings(experiment: Experiment): readonly Problem[] {
   const { network, workload } = experiment;
   const system = systemOf(network);
-  return [...system.warnings(network, workload), ...objectiveWarnings(experiment, system)].map(toProblem);
+  return [
+    ...system.warnings(network, workload),
+    ...objectiveWarnings(experiment, system),
+    ...logWarnings(experiment),
+  ].map(toProblem);
 }

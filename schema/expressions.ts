@@ -1,5 +1,6 @@
 import { Environment, type ParseResult } from "@marcbachmann/cel-js";
 import { z } from "zod";
+import { withRe2Matches } from "./cel-matches.ts";
 import { messageOf } from "./errors.ts";
 import { Sample, yamlText } from "./fixes.ts";
 import { plainText } from "./plain-text.ts";
@@ -23,7 +24,7 @@ export class Language {
 
   /** @param variables Their CEL types by name */
   constructor(variables: Readonly<Record<string, string>>, braces: Braces = {}) {
-    this.#environment = new Environment()
+    this.#environment = withRe2Matches(new Environment())
       .registerFunction("string.base64(): string", (text: string) => Buffer.from(text).toString("base64"))
       .registerFunction("string.unbase64(): string", (text: string) => Buffer.from(text, "base64").toString());
     for (const [name, type] of Object.entries(variables)) this.#environment.registerVariable(name, type);

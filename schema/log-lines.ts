@@ -1,18 +1,7 @@
 import { z } from "zod";
-import { messageOf } from "./errors.ts";
 
-/** A regular expression for lines of a log. */
-export const logPattern = z
-  .string()
-  .min(1)
-  .max(1_000)
-  .superRefine((text, context) => {
-    try {
-      new RegExp(text);
-    } catch (error) {
-      context.addIssue({ code: "custom", message: `no regular expression: ${messageOf(error)}` });
-    }
-  });
+/** A regular expression for lines of a log. log-problems.ts checks its syntax, so that recorded runs stay readable. */
+export const logPattern = z.string().min(1).max(1_000);
 
 /** Name of an objective on lines that a pattern finds. */
 export const logMetric = (pattern: string): string => `log /${pattern}/`;

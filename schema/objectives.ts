@@ -58,7 +58,8 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
         examples: ["max(rate(raft_elections_total[30s]))"],
       }),
       log: logPattern.optional().meta({
-        description: "Or lines that members write: a regular expression. Those of the whole run are counted.",
+        description:
+          "Or lines that members write: a regular expression in RE2 syntax. Those of the whole run are counted.",
         examples: ["panic|data race"],
       }),
       during: z

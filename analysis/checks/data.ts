@@ -220,15 +220,3 @@ export const historyCheck: Check<WholeRun> = ({ histories, objectives }, found) 
   }
   return `${plural(histories.accesses, "operation")} on ${formatCount(histories.keys)} keys were put in order.`;
 };
-
-/** Lines that are missing may be the ones that an objective forbids. */
-export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, metrics }, found) => {
-  const judged = objectives.filter(({ log }) => log !== undefined);
-  if (judged.length === 0) return null;
-  const isMissedAnyway = judged.some(({ metric, max = Number.POSITIVE_INFINITY }) => (metrics[metric] ?? 0) > max);
-  const problem = conductor.logs === undefined ? "nobody kept them" : conductor.logs.problem;
-  if (problem !== undefined && !isMissedAnyway) {
-    found.failure(`Some of the members' lines may be missing: ${problem}.`, reasons["log-lines"].fewer);
-  }
-  return `Every line of the members was there for ${plural(judged.length, "objective")}.`;
-};

@@ -117,7 +117,10 @@ export const reasons = {
   "log-lines": {
     title: "Were the members' lines kept that objectives count?",
     fewer: "Have members write less, or see what the conductor logged; then run again.",
+    simpler:
+      "Write the pattern without look-arounds and back-references, so that it runs in linear time, or start it with ^.",
   },
+  "hidden-restarts": { title: "Could a program crash without its container ending?" },
   "warm-up": {
     title: "Was the network warmed up, and settled when measuring began?",
     begin: "Warm up for some seconds (workload.phases.warmup).",

@@ -5,12 +5,13 @@ import { plural, sentence } from "../report/format.ts";
 import type { RunData } from "../results/read.ts";
 import { type Check, Findings } from "./check.ts";
 import { clockCheck } from "./clock.ts";
-import { agreementCheck, durabilityCheck, failoverCheck, historyCheck, logLinesCheck, sampleCheck } from "./data.ts";
+import { agreementCheck, durabilityCheck, failoverCheck, historyCheck, sampleCheck } from "./data.ts";
 import { busyCheck, saturationCheck } from "./driver.ts";
 import { expressionsCheck } from "./expressions.ts";
 import { faultsCheck } from "./faults.ts";
 import { judgedCheck } from "./judged.ts";
 import { linksCheck } from "./links.ts";
+import { hiddenRestartsCheck, logLinesCheck } from "./logs.ts";
 import { machineCheck } from "./machine.ts";
 import { noiseCheck } from "./noise.ts";
 import { ownMetricsCheck } from "./own-metrics.ts";
@@ -39,6 +40,7 @@ export const dataChecks: Checks<WholeRun> = [
   ["nothing-judged", judgedCheck],
   ["expressions", expressionsCheck],
   ["log-lines", logLinesCheck],
+  ["hidden-restarts", hiddenRestartsCheck],
   ["too-few-operations", sampleCheck],
   ["durability-unread", durabilityCheck],
   ["history-unchecked", historyCheck],

@@ -133,7 +133,7 @@ export function metricsOf(run: MeasuredRun): Metrics {
     ...writeMetrics(run.writes),
     ...expressionMetrics(run),
     ...stageMetrics(run),
-    ...Object.fromEntries(run.logged.map(({ log, count }) => [logMetric(log), count])),
+    ...Object.fromEntries(run.logged.flatMap(({ log, count, problem }) => (problem ? [] : [[logMetric(log), count]]))),
   };
 }
 

@@ -1,17 +1,29 @@
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { messageOf } from "../../schema/errors.ts";
 import { type LogLine, logFile, logLineSchema } from "../../schema/log-lines.ts";
+import { lineMatcher, visibleText } from "../../schema/log-text.ts";
+import { otherReadings, type Reading } from "../../schema/pattern-dialects.ts";
+import { withTimeLimit } from "../../schema/patterns.ts";
 
-/** The lines that an objective counts: how many, and the first of them. */
+/** The lines that a pattern matches. */
 export interface MatchingLines {
   readonly log: string;
   readonly count: number;
+  /** The first matching lines, with their visible text. */
   readonly first: readonly LogLine[];
+  /** Why not all lines could be matched. The count is then unknown. */
+  readonly problem?: string | undefined;
+  /** The counts that the pattern would have in other tools; complete only if `count` is 0. */
+  readonly otherReadings: readonly (Reading & { readonly count: number })[];
 }
 
 /** Lines that are shown of each objective. */
 const shown = 10;
+const batchLines = 1_000;
+/** Time that a pattern may take for one batch of lines, and for all lines of a run. */
+const defaultLimits = { batchMs: 10_000, totalMs: 60_000 };
 
 /** Lines that the members of a run wrote, in the order in which they came. @throws Error for a file that is missing or damaged */
 export async function* readLogLines(folder: string): AsyncGenerator<LogLine> {
@@ -21,15 +33,69 @@ export async function* readLogLines(folder: string): AsyncGenerator<LogLine> {
   for await (const line of createInterface({ input })) yield logLineSchema.parse(JSON.parse(line));
 }
 
-/** Counts the lines that regular expressions find. */
-export async function matchingLines(folder: string, patterns: readonly string[]): Promise<MatchingLines[]> {
-  const found = patterns.map((log) => ({ log, expression: new RegExp(log), count: 0, first: [] as LogLine[] }));
-  for await (const line of readLogLines(folder)) {
-    for (const one of found) {
-      if (!one.expression.test(line.text)) continue;
-      one.count += 1;
-      if (one.first.length < shown) one.first.push(line);
-    }
+/** Returns a function that names the writer of a line: its pod, and its container if several containers of that pod wrote lines. */
+export function sourceNames(lines: readonly LogLine[]): (line: LogLine) => string {
+  const containers = new Map<string, Set<string>>();
+  for (const { pod, container } of lines) containers.set(pod, (containers.get(pod) ?? new Set()).add(container));
+  return ({ pod, container }) => ((containers.get(pod)?.size ?? 0) > 1 ? `${pod}/${container}` : pod);
+}
+
+/** Counts the lines that one pattern matches, within its time limits. */
+class Counter {
+  count = 0;
+  readonly first: LogLine[] = [];
+  problem: string | undefined;
+  readonly #matches: (line: string) => boolean;
+  readonly #batchMs: number;
+  #remainingMs: number;
+
+  constructor(pattern: string, { batchMs, totalMs }: typeof defaultLimits) {
+    this.#matches = lineMatcher(pattern);
+    this.#batchMs = batchMs;
+    this.#remainingMs = totalMs;
   }
-  return found.map(({ log, count, first }) => ({ log, count, first: first.sort((a, b) => a.atMs - b.atMs) }));
+
+  add(lines: readonly LogLine[]): void {
+    if (this.problem !== undefined) return;
+    const startMs = performance.now();
+    try {
+      const limitMs = Math.min(this.#batchMs, this.#remainingMs);
+      const found = withTimeLimit(limitMs, () => lines.filter(({ text }) => this.#matches(text)));
+      this.count += found.length;
+      this.first.push(...found.slice(0, shown - this.first.length));
+    } catch (error) {
+      this.problem = messageOf(error);
+    }
+    this.#remainingMs -= performance.now() - startMs;
+  }
+}
+
+/** Counts the lines that each pattern matches. */
+export async function matchingLines(
+  folder: string,
+  patterns: readonly string[],
+  limits = defaultLimits,
+): Promise<MatchingLines[]> {
+  const counters = patterns.map((log) => ({
+    log,
+    own: new Counter(log, limits),
+    others: otherReadings(log).map((reading) => ({ reading, counter: new Counter(reading.spelling, limits) })),
+  }));
+  const batch: LogLine[] = [];
+  const count = (lines: readonly LogLine[]) => {
+    for (const { own, others } of counters) {
+      own.add(lines);
+      if (own.count === 0) for (const { counter } of others) counter.add(lines);
+    }
+  };
+  for await (const line of readLogLines(folder)) if (batch.push(line) === batchLines) count(batch.splice(0));
+  count(batch);
+  return counters.map(({ log, own, others }) => ({
+    log,
+    count: own.count,
+    first: own.first.map((line) => ({ ...line, text: visibleText(line.text) })).sort((a, b) => a.atMs - b.atMs),
+    problem:
+      own.problem ?? (own.count === 0 ? others.find(({ counter }) => counter.problem)?.counter.problem : undefined),
+    otherReadings: others.map(({ reading, counter }) => ({ ...reading, count: counter.count })),
+  }));
 }

@@ -4,8 +4,9 @@ import { z } from "zod";
 import { InputError, messageOf, refusal } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { parseExperiment } from "../../schema/load.ts";
-import { logFile } from "../../schema/log-lines.ts";
+import { type LogLine, logFile } from "../../schema/log-lines.ts";
 import { type MetricsFile, metricsFileSchema, metricsVersion } from "../../schema/observed.ts";
+import { crashReport } from "../../schema/restart-loops.ts";
 import {
   type ConductorResult,
   conductorResultSchema,
@@ -49,6 +50,8 @@ export interface RunData {
   readonly observed: MetricsFile | null;
   /** Lines of members that objectives count; none where no line was kept. */
   readonly logged: readonly MatchingLines[];
+  /** The first log lines in which a shell or a supervisor reports a crash. */
+  readonly crashReports: readonly LogLine[];
   /** Workers whose files are whole, by index. */
   readonly workers: readonly WorkerData[];
   /** Reasons against believing the folder; empty when every file is there and whole. */
@@ -169,10 +172,11 @@ export async function readRun(folder: string): Promise<RunData> {
   );
 
   const patterns = experiment?.objectives.flatMap(({ log }) => log ?? []) ?? [];
-  const logged =
-    patterns.length === 0 || conductor?.logs === undefined
+  const readLogs = () => readPart(folder, logFile, () => matchingLines(folder, [crashReport, ...patterns]));
+  const [crashes, ...logged] =
+    conductor?.logs === undefined
       ? []
-      : ((await take(readPart(folder, logFile, () => matchingLines(folder, patterns)))) ?? []);
+      : ((await take(readLogs(), () => (patterns.length > 0 ? damage : warnings))) ?? []);
 
   const run = spec?.run ?? conductor?.run;
   if (spec !== null && conductor !== null && conductor.run !== spec.run) {
@@ -189,7 +193,7 @@ export async function readRun(folder: string): Promise<RunData> {
     }
   }
   const documents = { spec, experiment, experimentSource: source, conductor, environment, observed, logged };
-  return { folder, ...documents, workers, damage, warnings };
+  return { folder, ...documents, crashReports: crashes?.first ?? [], workers, damage, warnings };
 }
 
 async function readExperiment(source: string): Promise<Experiment> {

@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
 import { Command } from "commander";
-import { clean } from "../../analysis/report/terminal.ts";
-import { readLogLines } from "../../analysis/results/log-lines.ts";
+import { readLogLines, sourceNames } from "../../analysis/results/log-lines.ts";
 import { measureStartMs } from "../../analysis/results/read.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { refusal } from "../../schema/errors.ts";
 import type { LogLine } from "../../schema/log-lines.ts";
+import { visibleText } from "../../schema/log-text.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
 /** `orrery logs <run>`: what the members wrote in a run, by time. */
@@ -18,9 +18,11 @@ export const command = new Command()
     const folder = await findRun(resolve(options.results), argument);
     const lines = await linesOf(folder);
     const measureAtMs = await measureStartMs(folder);
-    const widest = lines.reduce((most, { pod }) => Math.max(most, pod.length), 0);
-    const texts = lines.map(({ atMs, pod, text }) => {
-      return `${((atMs - measureAtMs) / 1000).toFixed(3).padStart(9)} s  ${pod.padEnd(widest)}  ${clean(text)}`;
+    const sourceOf = sourceNames(lines);
+    const widest = lines.reduce((most, line) => Math.max(most, sourceOf(line).length), 0);
+    const texts = lines.map((line) => {
+      const seconds = ((line.atMs - measureAtMs) / 1000).toFixed(3);
+      return `${seconds.padStart(9)} s  ${sourceOf(line).padEnd(widest)}  ${visibleText(line.text)}`;
     });
     console.result(texts.join("\n"), lines);
   });

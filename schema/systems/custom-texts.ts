@@ -1,4 +1,5 @@
 import { type Finding, Sample, yamlText } from "../fixes.ts";
+import { restartLoopWarnings } from "../restart-loops.ts";
 import { type PodSection, podLanguage } from "./custom-pods.ts";
 
 /** A text that a program gets. */
@@ -24,7 +25,18 @@ export function textWarnings(section: string, pod: PodSection): Finding[] {
   const empty = Object.entries(pod.env).flatMap(([name, value]) =>
     value === null ? [withoutValue(section, name)] : [],
   );
-  return [...empty, ...textsOf(section, pod).flatMap(warningsFor)];
+  return [...empty, ...textsOf(section, pod).flatMap(warningsFor), ...restartLoopWarnings(scriptsOf(section, pod))];
+}
+
+/** Returns the command line and the shell scripts of a pod. */
+function scriptsOf(section: string, { command, args = [], files }: PodSection) {
+  const scripts = Object.entries(files).flatMap(([name, text]) =>
+    typeof text === "string" && (name.endsWith(".sh") || /^#!.*sh\b/.test(text))
+      ? { path: `${section}.files.${name}`, segments: [...section.split("."), "files", name], text }
+      : [],
+  );
+  const path = `${section}.${command === undefined ? "args" : "command"}`;
+  return [{ path, text: [...(command ?? []), ...args].join(" ") }, ...scripts];
 }
 
 function textsOf(section: string, { command = [], args = [], env }: PodSection): ProgramText[] {

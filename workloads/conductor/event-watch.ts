@@ -2,6 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import type { LogLine } from "../../schema/log-lines.ts";
+import { lineMatcher } from "../../schema/log-text.ts";
+import { withTimeLimit } from "../../schema/patterns.ts";
 import type { PlannedFault, Progress } from "../../schema/run.ts";
 
 type AwaitedEvent = NonNullable<PlannedFault["when"]>;
@@ -20,6 +22,8 @@ type Look = () => Promise<string | undefined>;
 /** Pauses between two looks; Prometheus has new values every few seconds only. */
 const pausesMs = { inside: 20, prometheus: 1_000 };
 const answerLimitMs = 5_000;
+/** Matching blocks the conductor, so a pattern gets this much time for this many lines. */
+const matching = { limitMs: 2_000, lines: 200 };
 
 /** Tells faults when the event that they wait for has happened. */
 export class EventWatch {
@@ -63,13 +67,28 @@ export class EventWatch {
   }
 
   #line(pattern: string, fromMs: number): [look: Look, end: () => void] {
-    const expression = new RegExp(pattern);
+    const matches = lineMatcher(pattern);
+    const waiting: string[] = [];
     let isWritten = false;
+    let failure: string | undefined;
+    const match = () => {
+      const lines = waiting.splice(0);
+      try {
+        if (lines.length > 0) isWritten = withTimeLimit(matching.limitMs, () => lines.some((line) => matches(line)));
+      } catch (error) {
+        // The line may have matched, so a later match would start the fault at the wrong time.
+        failure = `it is unknown whether a member wrote a line with /${pattern}/: ${messageOf(error)}; simplify the pattern`;
+      }
+    };
     const listener = ({ atMs, text }: LogLine) => {
-      isWritten ||= atMs >= fromMs && expression.test(text);
+      if (isWritten || failure !== undefined || atMs < fromMs) return;
+      if (waiting.push(text) >= matching.lines) match();
     };
     this.#listeners.add(listener);
-    const look = async () => (isWritten ? undefined : "no member wrote the line that it waited for");
+    const look = async () => {
+      match();
+      return isWritten ? undefined : (failure ?? "no member wrote the line that it waited for");
+    };
     return [look, () => this.#listeners.delete(listener)];
   }
 

@@ -1,17 +1,20 @@
-import { writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { judgeValidity } from "../../../analysis/checks/validity.ts";
 import { renderReport } from "../../../analysis/report/page.ts";
+import { matchingLines, sourceNames } from "../../../analysis/results/log-lines.ts";
 import { analysed, failedChecks, shortRun } from "./run.ts";
 
 const metric = "log /panic|race/";
 
 /** Analyses a run whose members wrote this, one line each. */
-const judged = (texts: readonly string[], max: number, logs: object | null = {}) =>
+const judged = (texts: readonly string[], max: number, logs: object | null = {}, log = "panic|race") =>
   analysed(
     {
       ...shortRun,
-      objectives: [{ log: "panic|race", max }],
+      objectives: [{ log, max }],
       editConductor: (conductor) => ({ ...conductor, ...(logs && { logs }) }),
     },
     async (folder) => {
@@ -34,4 +37,42 @@ test("a run of which lines may be missing is invalid, unless those that are ther
   expect(failedChecks(await judged(["starting"], 0, { problem }))).toEqual(["log-lines"]);
   expect((await judged(["panic"], 0, { problem })).summary.verdict).toBe("fail");
   expect(failedChecks(await judged([], 0, null))).toEqual(["log-lines"]);
+});
+
+test("objectives match the text that `orrery logs` prints", async () => {
+  const analysis = await judged(["\x1b[31mERR\x1b[0m root\tmismatch\r"], 0, {}, "^ERR root mismatch$");
+  expect(analysis.summary.verdict).toBe("fail");
+  expect(renderReport(analysis)).toContain("<code>ERR root mismatch</code>");
+});
+
+test.each([
+  [String.raw`panic\|fatal`, "fatal: no disk", "invalid", "Write panic|fatal to count these lines, or panic[|]fatal"],
+  [String.raw`panic\|fatal`, "all is well", "pass", undefined],
+  [String.raw`panic\|fatal`, "panic|fatal", "fail", undefined],
+  ["panic[|]fatal", "fatal: no disk", "pass", undefined],
+  ["[ERROR] disk (full)", "[ERROR] disk (full)", "invalid", String.raw`Write \[ERROR\] disk \(full\) to`],
+])("no verdict depends on the dialect of %s: the line %j gives %s", async (log, text, verdict, fix) => {
+  const { summary } = await judged([text], 0, {}, log);
+  expect(summary.verdict).toBe(verdict);
+  expect(summary.reasons).toMatchObject(fix === undefined ? [] : [{ fix: expect.stringContaining(fix) }]);
+});
+
+test("a pattern that reaches its time limit has no count, and makes the run invalid", async () => {
+  const log = "^(?=a)(a+)+$";
+  const { whole, data } = await judged(["b"], 0, {}, log);
+  const line = { atMs: 0, pod: "kv-0", container: "kv", text: `${"a".repeat(100)}!` };
+  const folder = await mkdtemp(join(tmpdir(), "orrery-logs-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await writeFile(join(folder, "logs.jsonl"), `${JSON.stringify(line)}\n`);
+  const logged = await matchingLines(folder, [log], { batchMs: 20, totalMs: 20 });
+  const { reasons } = judgeValidity(data, whole && { ...whole, logged });
+  expect(reasons).toMatchObject([{ check: "log-lines", text: expect.stringContaining("time limit") }]);
+});
+
+test("a line is attributed to its container where a pod has several", () => {
+  const lines = ["a-0 main", "a-0 ipfs", "b-0 main"].map((source) => {
+    const [pod = "", container = ""] = source.split(" ");
+    return { atMs: 0, pod, container, text: "" };
+  });
+  expect(lines.map(sourceNames(lines))).toEqual(["a-0/main", "a-0/ipfs", "b-0"]);
 });

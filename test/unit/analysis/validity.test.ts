@@ -18,7 +18,7 @@ const cases = [protocolCases, driverCases, clockCases, dataCases, noiseCases]
 
 test("every check is tested both ways", () => {
   const known = [...protocolChecks, ...dataChecks].map(([name]) => name);
-  const elsewhere = ["expressions", "log-lines"]; // each has a test file of its name
+  const elsewhere = ["expressions", "log-lines", "hidden-restarts"]; // each has a test file of its name
   expect([...cases.map((one) => one.check), ...elsewhere].sort()).toEqual(known.sort());
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
 });
@@ -41,7 +41,7 @@ test("a good run passes every check", async () => {
   expect(summary.warnings).toEqual([]);
   const others = summary.checks.filter(({ outcome }) => outcome !== "passed").map(({ check }) => check);
   // Nothing is done to links, this system has no metrics of its own, and neither expressions nor lines are judged.
-  expect(others).toEqual(["links", "own-metrics", "expressions", "log-lines"]);
+  expect(others).toEqual(["links", "own-metrics", "expressions", "log-lines", "hidden-restarts"]);
 });
 
 for (const { check, fails, warns, passes } of cases) {

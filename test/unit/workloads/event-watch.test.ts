@@ -62,3 +62,21 @@ test("an expression that has not come is told with its value, and so is a Promet
   expect(await asked(200, vector())).toContain("had no value");
   expect(await asked(503, {})).toContain("Prometheus could not be asked: it answered 503");
 });
+
+/** Returns why a fault that waits for a pattern does not start after these lines. */
+function afterLines(log: string, ...texts: string[]) {
+  const events = watch({});
+  const found = events.until({ log }, 1_000, 1_000, signal);
+  for (const text of texts) events.notice({ atMs: 1_000, pod: "member-0", container: "member", text });
+  return found;
+}
+
+test("a trigger matches the visible text with RE2, also after a long line", async () => {
+  expect(
+    await afterLines("(?i).*saved snapshot$", "ab".repeat(50_000), "\x1b[1mSaved\x1b[0m snapshot\r"),
+  ).toBeUndefined();
+});
+
+test("a trigger that reaches its time limit says so, and ignores later lines", async () => {
+  expect(await afterLines("^(?=a)(a+)+$", `${"a".repeat(100)}!`, "aa")).toContain("time limit");
+});

@@ -181,7 +181,10 @@ export const mistakes: readonly Mistake[] = [
     (promql): Mistake => ["kv", { objectives: [{ promql, max: 1 }] }],
   ),
   ["kv", { objectives: [{ promql: "max(a)", max: "1s" }] }],
-  ["kv", { objectives: [{ log: "(panic", max: 0 }] }],
+  ...["(panic", '|= "panic"', "panic\\|fatal", "a || b"].map(
+    (log): Mistake => ["kv", { objectives: [{ log, max: 0 }] }],
+  ),
+  ["custom", { "network.command": ["sh", "-c", "while true; do server; done"] }, { "network.command": ["server"] }],
   ["kv", { faults: [{ ...kill({ ordinals: [0] }), at: "soon" }] }],
   ["kv", { faults: [{ ...kill({ ordinals: [0] }), at: { log: "a", by: "9s" }, repeat: { every: "9s", times: 2 } }] }],
   ...[

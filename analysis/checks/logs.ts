@@ -1,0 +1,69 @@
+import { unambiguous } from "../../schema/pattern-dialects.ts";
+import { hiddenRestartsFix, hiddenRestartsRule } from "../../schema/restart-loops.ts";
+import { systemOf } from "../../schema/systems/index.ts";
+import type { WholeRun } from "../measured-run.ts";
+import { plural } from "../report/format.ts";
+import type { Check } from "./check.ts";
+import { reasons } from "./reasons.ts";
+
+/** A line that is missing, or that a pattern could not be matched against, may be one that an objective forbids. */
+export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, logged }, found) => {
+  const judged = objectives.flatMap(({ log, min = 0, max = Number.POSITIVE_INFINITY }) =>
+    log === undefined ? [] : { log, min, max, lines: logged.find((one) => one.log === log) },
+  );
+  const problem = conductor.logs === undefined ? "they were not collected" : conductor.logs.problem;
+  const fixes = reasons["log-lines"];
+  const missing = `Some of the members' lines may be missing: ${problem}.`;
+  if (judged.length === 0) {
+    if (conductor.logs?.problem === undefined) return null;
+    found.warning(missing, fixes.fewer);
+  } else if (problem !== undefined) {
+    // More lines cannot turn too many into few enough, but they can reach a minimum.
+    const failsAnyway = judged.some(({ max, lines }) => (lines?.count ?? 0) > max && lines?.problem === undefined);
+    found.add(failsAnyway ? "warning" : "failure", missing, fixes.fewer);
+  }
+  for (const { log, min, max, lines } of judged) {
+    if (lines?.problem !== undefined)
+      found.failure(`The lines with /${log}/ could not be counted: ${lines.problem}.`, fixes.simpler);
+    const isMet = (count: number) => count >= min && count <= max;
+    const other = lines?.count === 0 ? lines.otherReadings.find(({ count }) => isMet(count) !== isMet(0)) : undefined;
+    if (other === undefined) continue;
+    const literal = unambiguous(log) === log ? `(?:${log})` : unambiguous(log);
+    found.failure(
+      `/${log}/ matches no line as RE2, but ${plural(other.count, "line")} when read as ${other.dialect}, which changes the result.`,
+      `Write ${other.spelling} to count these lines, or ${literal} if they are not meant.`,
+    );
+  }
+  return `Every line of the members was there for ${plural(judged.length, "objective")}.`;
+};
+
+/** Kubernetes counts only the restarts of containers, so a crash inside a running container needs other evidence. */
+export const hiddenRestartsCheck: Check<WholeRun> = (
+  { experiment: { network, workload }, conductor, crashReports },
+  found,
+) => {
+  const pods = conductor.members?.pods ?? [];
+  const unseen = crashReports.filter(({ pod, container, atMs }) => {
+    const isSoonAfter = (endMs: number | null) => endMs !== null && Math.abs(endMs - atMs) <= noticedWithinMs;
+    const hasEnded = pods.some(
+      (record) =>
+        record.pod === pod &&
+        (isSoonAfter(record.goneAtMs) ||
+          record.ends.some((end) => end.container === container && isSoonAfter(end.atMs))),
+    );
+    return !hasEnded;
+  });
+  const [first] = unseen;
+  if (first !== undefined) {
+    const text = `A process in ${first.pod} crashed while its container kept running, so \`restarts\` does not count it: "${first.text.slice(0, 200)}".`;
+    found.warning(text, hiddenRestartsFix);
+  }
+  const loops = systemOf(network)
+    .warnings(network, workload)
+    .filter(({ rule }) => rule === hiddenRestartsRule);
+  if (first === undefined) for (const { path, rule } of loops) found.warning(`${path}: ${rule}`, hiddenRestartsFix);
+  return found.all.length === 0 ? null : "Crashes inside a container are not counted.";
+};
+
+/** The conductor learns within this time that a container has ended. */
+const noticedWithinMs = 5_000;
