@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="orrery kv 20260115-120000-ab12" tests="23" failures="1" errors="0" skipped="5" time="12">
-<testsuite name="kv validity" tests="21" failures="0" errors="0" skipped="5" time="12" timestamp="2026-01-15T12:00:00">
+<testsuites name="orrery kv 20260115-120000-ab12" tests="24" failures="1" errors="0" skipped="6" time="12">
+<testsuite name="kv validity" tests="22" failures="0" errors="0" skipped="6" time="12" timestamp="2026-01-15T12:00:00">
 <properties>
 <property name="run" value="20260115-120000-ab12"/>
 <property name="verdict" value="fail"/>
@@ -21,6 +21,7 @@
 <testcase name="nothing-judged: Was there something to judge for every objective?" classname="kv validity" time="0"><system-out>There were operations for 2 judged metrics.</system-out></testcase>
 <testcase name="expressions: Did Prometheus have values for the expressions that are judged?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
 <testcase name="log-lines: Were the members&#39; lines kept that objectives count?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
+<testcase name="hidden-restarts: Could a program crash without its container ending?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
 <testcase name="too-few-operations: Were there enough operations for what is judged?" classname="kv validity" time="0"><system-out>1,000 operations were measured, enough for every percentile judged.</system-out></testcase>
 <testcase name="durability-unread: Were enough acknowledged writes read back to show a loss?" classname="kv validity" time="0"><system-out>Of 322 acknowledged writes, 322 were read back; a loss of 0.4 % or more would have shown.</system-out></testcase>
 <testcase name="history-unchecked: Could Orrery check, for every key, that the reads fit the writes?" classname="kv validity" time="0"><system-out>878 operations on 878 keys were put in order.</system-out></testcase>
