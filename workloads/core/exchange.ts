@@ -10,6 +10,12 @@ export interface MemberRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** It must not take effect twice: once a member may have it, it is sent to no other. */
   readonly once?: boolean;
+  /** A copy goes to another member after this long without an answer. Absent: after a second, if another member answers quickly. */
+  readonly resendAfterMs?: number;
+  /** Without `resendAfterMs`, no copy is sent while this returns false: the request may be slow by design. Absent: true. */
+  readonly isNormallyQuick?: () => boolean;
+  /** Decides between the answers to a request and to its copy. Absent: a status below 300, or 404, is a success. */
+  readonly isSuccess?: (answer: Answer) => boolean;
   /** Absent: 503 is a refusal, 504 undecided, and everything else final. */
   readonly bearing?: (answer: Answer) => Bearing;
 }
@@ -24,6 +30,8 @@ export interface Answer {
   readonly kind: "answer";
   readonly status: number;
   readonly body: string;
+  /** The `Location` header of a redirect, if the client kept it. */
+  readonly location?: string;
 }
 
 /** There was no answer; `sent` is false when the request surely never reached the member. */
@@ -31,6 +39,8 @@ export interface Failure {
   readonly kind: "failure";
   readonly code: string;
   readonly sent: boolean;
+  /** Details that `code` lacks, such as the message of an exception. */
+  readonly message?: string;
 }
 
 /** The result of one request to one member. */
@@ -61,6 +71,11 @@ export class Exchange implements Dispatcher.DispatchHandler {
 
   get result(): Attempt | undefined {
     return this.#result;
+  }
+
+  /** False while the request waits for a connection. */
+  get isSent(): boolean {
+    return this.#sent;
   }
 
   /** Its connection can be used again. */
@@ -150,9 +165,9 @@ class ReceivedAnswer implements Answer {
 }
 
 /** The JSON of an answer's body; the text itself where it is none, so that a schema says what is wrong with it. */
-export function jsonOf(body: string): unknown {
+export function jsonOf(body: string, parse: (text: string) => unknown = JSON.parse): unknown {
   try {
-    return body === "" ? undefined : JSON.parse(body);
+    return body === "" ? undefined : parse(body);
   } catch {
     return body;
   }

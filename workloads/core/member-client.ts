@@ -75,11 +75,14 @@ export class MemberClient {
   /** Stops waiting for an answer; the connection stays open for it. */
   giveUp(exchange: Exchange): Attempt {
     const attempt = exchange.giveUp();
-    if (this.silentMs >= goneAfterMs) {
-      this.leave(attempt);
-    }
+    this.leaveIfSilent(attempt);
     this.#awaited -= 1;
     return attempt;
+  }
+
+  /** Avoids the member if it has not answered any request for a while. */
+  leaveIfSilent(problem: Attempt): void {
+    if (this.silentMs >= goneAfterMs) this.leave(problem);
   }
 
   /** Leaves the member alone until it answers a probe. */

@@ -1,7 +1,7 @@
-import type { Answer, Attempt, Bearing, MemberRequest } from "./exchange.ts";
+import type { Answer, Attempt, Bearing, Exchange, MemberRequest } from "./exchange.ts";
 import type { MemberClient } from "./member-client.ts";
 
-/** A request that has waited for so long goes to another member, if that one answers much sooner. */
+/** By default, a request that has waited this long is also sent to another member, if that member answers much sooner. */
 const patienceMs = 1_000;
 const lookAgainMs = 250;
 /** A member is quick when its last answer took less than this, and nobody has waited longer for the next. */
@@ -20,12 +20,26 @@ const undecided = 504;
 /** The end of a request that may have gone to several members. */
 export interface Asked {
   readonly attempt: Attempt;
-  /** The one that was asked last. */
+  /** The member whose answer or failure is `attempt`. */
   readonly member: MemberClient;
   /** Members it was sent to. */
   readonly attempts: number;
-  /** An attempt before the last may still take effect. */
+  /** Another attempt than `attempt` may still take effect. */
   readonly lingering: boolean;
+  /** Duration of `attempt` alone; absent if no member was asked. */
+  readonly tookMs?: number;
+  /** The first earlier answer after which the request may have taken effect. Later members may only refuse the duplicate. */
+  readonly earlier?: Answer | undefined;
+}
+
+/** The state that all attempts of one request share. */
+interface Progress {
+  readonly request: MemberRequest;
+  /** Members that have declined the request or still work on it. */
+  readonly declined: Set<MemberClient>;
+  attempts: number;
+  lingering: boolean;
+  earlier?: Answer;
 }
 
 /** A request that waits until it may go to a member. */
@@ -54,30 +68,11 @@ export class Members {
   /** Sends a request to one member after the other, until one can serve it or the time is up. */
   async ask(request: MemberRequest, remainingMs: () => number): Promise<Asked> {
     this.#allow();
-    let member = this.#next() ?? (await this.#wait(remainingMs));
+    const member = this.#next() ?? (await this.#wait(remainingMs));
     if (member === undefined) {
       return this.#unserved();
     }
-    let lingering = false;
-    const declined = new Set<MemberClient>();
-    for (let attempts = 1; ; attempts += 1) {
-      const attempt = await this.#attempt(member, request, remainingMs);
-      const asked = { attempt, member, attempts, lingering };
-      const bearing = bearingOf(attempt, request);
-      const isUsedUp = request.once === true && bearing !== "refused";
-      if (bearing === "final" || isUsedUp || remainingMs() < leastAttemptMs) {
-        return asked;
-      }
-      if (!isAway(attempt)) {
-        declined.add(member);
-        if (declined.size === this.#clients.length) return asked;
-      }
-      lingering ||= bearing === "undecided";
-      member = await this.#another(member, declined, remainingMs);
-      if (member === undefined) {
-        return asked;
-      }
-    }
+    return await this.#askInTurn(member, { request, declined: new Set(), attempts: 0, lingering: false }, remainingMs);
   }
 
   /** Asks one member and no other, by its ordinal. */
@@ -92,17 +87,88 @@ export class Members {
     await Promise.all(this.#clients.map((client) => client.close()));
   }
 
-  async #attempt(member: MemberClient, request: MemberRequest, remainingMs: () => number): Promise<Attempt> {
-    const exchange = member.send(request);
-    let attempt = await exchange.within(Math.min(patienceMs, remainingMs()));
-    const waits = () => request.once === true || !this.#answersSooner(member);
-    while (attempt === undefined && remainingMs() > 0 && waits()) {
-      attempt = await exchange.within(Math.min(lookAgainMs, remainingMs()));
+  async #askInTurn(first: MemberClient, progress: Progress, remainingMs: () => number): Promise<Asked> {
+    const { request, declined } = progress;
+    for (let member = first; ; ) {
+      progress.attempts += 1;
+      const exchange = member.send(request);
+      const result = await this.#resultBeforeResend(member, exchange, declined, remainingMs);
+      if (result === undefined && exchange.isSent && remainingMs() >= leastAttemptMs) {
+        return await this.#raceWithCopy(member, exchange, progress, remainingMs);
+      }
+      if (result?.kind === "answer" && result.status === unavailable) member.leave(result);
+      const attempt = result ?? member.giveUp(exchange);
+      const asked = askedOf(attempt, member, exchange, progress);
+      const bearing = bearingOf(attempt, request);
+      const isUsedUp = request.once === true && bearing !== "refused";
+      if (bearing === "final" || isUsedUp || remainingMs() < leastAttemptMs) {
+        return asked;
+      }
+      if (!isAway(attempt)) {
+        declined.add(member);
+        if (declined.size === this.#clients.length) return asked;
+      }
+      progress.lingering ||= bearing === "undecided";
+      if (bearing === "undecided" && attempt.kind === "answer") progress.earlier ??= attempt;
+      const next = await this.#another(member, declined, remainingMs);
+      if (next === undefined || remainingMs() <= 0) {
+        return asked;
+      }
+      member = next;
     }
-    if (attempt?.kind === "answer" && attempt.status === unavailable) {
-      member.leave(attempt);
+  }
+
+  /** Returns undefined when the time is up, or when the request should also go to another member. */
+  async #resultBeforeResend(
+    member: MemberClient,
+    exchange: Exchange,
+    declined: ReadonlySet<MemberClient>,
+    remainingMs: () => number,
+  ) {
+    const { once, resendAfterMs, isNormallyQuick = () => true } = exchange.request;
+    const wasQuick = isNormallyQuick(); // the fault that delays this request may soon make the operation look slow
+    const resends = (): boolean =>
+      resendAfterMs === undefined
+        ? (wasQuick || isNormallyQuick()) && this.#answersSooner(member)
+        : this.#clients.some((client) => client !== member && client.problem === undefined && !declined.has(client));
+    let result = await exchange.within(Math.min(resendAfterMs ?? patienceMs, remainingMs()));
+    while (result === undefined && remainingMs() > 0 && (once === true || !resends())) {
+      result = await exchange.within(Math.min(lookAgainMs, remainingMs()));
     }
-    return attempt ?? member.giveUp(exchange);
+    return result;
+  }
+
+  /**
+   * Sends a copy of a slow request to other members, and keeps waiting for the original. The first success counts. If both fail,
+   * the original's failure counts, because the copy may have been refused only for being a duplicate.
+   */
+  async #raceWithCopy(member: MemberClient, exchange: Exchange, progress: Progress, remainingMs: () => number) {
+    const { request, declined, attempts } = progress;
+    const { isSuccess = usualSuccess } = request;
+    const succeeded = ({ attempt }: Asked): boolean => attempt.kind === "answer" && isSuccess(attempt);
+    const timeout: Attempt = { kind: "failure", code: "timeout", sent: true };
+    const { lingering } = progress;
+    let isOver = false;
+    const copyRemainingMs = (): number => (isOver ? 0 : remainingMs());
+
+    member.leaveIfSilent(timeout);
+    progress.lingering = true;
+    const original = exchange.within(remainingMs()).then((result) => ({
+      ...askedOf(result ?? timeout, member, exchange, progress),
+      lingering,
+      earlier: undefined,
+    }));
+    const copy = Promise.resolve(this.#another(member, declined, copyRemainingMs)).then((next) => {
+      declined.add(member);
+      return next === undefined || isOver ? original : this.#askInTurn(next, progress, copyRemainingMs);
+    });
+    const first = await Promise.race([original, copy]);
+    const winner = succeeded(first)
+      ? first
+      : await Promise.all([original, copy]).then((both) => both.find(succeeded) ?? both[0]);
+    isOver = true;
+    if (exchange.result === undefined) member.giveUp(exchange);
+    return { ...winner, attempts: progress.attempts, lingering: winner.lingering || progress.attempts > attempts };
   }
 
   /** True when another member answers much sooner. Where all are as slow, asking more of them makes it worse. */
@@ -199,6 +265,13 @@ export class Members {
     return { attempt, member, attempts: 0, lingering: false };
   }
 }
+
+function askedOf(attempt: Attempt, member: MemberClient, { beganMs }: Exchange, progress: Progress): Asked {
+  const { attempts, lingering, earlier } = progress;
+  return { attempt, member, attempts, lingering, earlier, tookMs: performance.now() - beganMs };
+}
+
+const usualSuccess = ({ status }: Answer): boolean => status < 300 || status === 404;
 
 /** True of a member that is starting, stopping, without a leader or gone: it may serve later. */
 const isAway = (attempt: Attempt): boolean =>
