@@ -247,6 +247,8 @@ function remarksOn({ experiment, spec, workers }: RunData, whole: WholeRun | nul
   return remarks;
 }
 
+const mostFailureGroups = 5;
+
 function operationsOf({ spec, totals, metrics }: WholeRun): Summary["operations"] {
   const seconds = spec.phases.measureMs / 1000;
   return Object.fromEntries(
@@ -258,6 +260,7 @@ function operationsOf({ spec, totals, metrics }: WholeRun): Summary["operations"
         count: operation.succeeded + operation.failed,
         errors: operation.failed,
         errors_by_code: { ...operation.errorsByCode },
+        ...(operation.failures.length > 0 && { failures: operation.failures.slice(0, mostFailureGroups) }),
         offered_rate: operation.offered / seconds,
         achieved_rate: metrics[`${name}.rate`] ?? 0,
         latency_ms: percentilesMs(operation.latency),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { failureGroupSchema } from "./failures.ts";
 import { networkEvidenceSchema } from "./links.ts";
 import { watchedPodsSchema } from "./member-pods.ts";
 import { faultEvidenceSchema, phaseNames } from "./run.ts";
@@ -95,6 +96,8 @@ const operationResultSchema = z.strictObject({
   sent: z.int().min(0),
   succeeded: z.int().min(0),
   errors: z.record(z.string(), z.int().min(0)),
+  /** The same failures by message; absent if there were none, and in older results. */
+  failures: z.array(failureGroupSchema).optional(),
   dropped: z.int().min(0),
   /** From the intended time to the answer, all requests; failed and timed-out ones count with their duration. */
   latency: histogram,

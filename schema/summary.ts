@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { failureGroupSchema } from "./failures.ts";
 import { linkAspects } from "./links.ts";
 import { podRecordSchema } from "./member-pods.ts";
 import { metricKinds, percentileNames } from "./metrics.ts";
@@ -121,6 +122,8 @@ export const summarySchema = z.strictObject({
       count: z.int(),
       errors: z.int(),
       errors_by_code: z.record(z.string(), z.int()),
+      /** The most common failures, the largest group first; absent if there were none, and for older results. */
+      failures: z.array(failureGroupSchema).optional(),
       /** Per second of the measure phase: intended in it; answered well in it, whenever intended. */
       offered_rate: z.number(),
       achieved_rate: z.number(),

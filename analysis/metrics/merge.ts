@@ -1,5 +1,6 @@
 import type { Histogram } from "hdr-histogram-js";
 import type { Baseline } from "../../schema/comparison.ts";
+import { type FailureGroup, mergeFailures } from "../../schema/failures.ts";
 import type { OperationResult } from "../../schema/results.ts";
 import type { RunSpec } from "../../schema/run.ts";
 import type { Segment } from "../../schema/schedule.ts";
@@ -14,6 +15,8 @@ export interface OperationTotals {
   readonly failed: number;
   readonly dropped: number;
   readonly errorsByCode: Readonly<Record<string, number>>;
+  /** The largest group first; empty for older results. */
+  readonly failures: readonly FailureGroup[];
   /** All answers, and those that succeeded. */
   readonly latency: Histogram;
   readonly successLatency: Histogram;
@@ -51,6 +54,7 @@ export function operationTotals(workers: readonly WorkerData[]): Map<string, Ope
       failed: sum(parts.map(failedOf)),
       dropped: sum(parts.map((part) => part.dropped)),
       errorsByCode,
+      failures: mergeFailures(parts.flatMap((part) => part.failures ?? [])),
       latency: mergeHistograms(parts.map((part) => part.latency)),
       successLatency: mergeHistograms(parts.map((part) => part.successLatency)),
       serviceTime: mergeHistograms(parts.map((part) => part.serviceTime)),

@@ -8,6 +8,7 @@ import type { Optional, PeerTables } from "../results/optional.ts";
 import type { Analysis } from "../summary.ts";
 import { conclusion } from "./conclusion.ts";
 import { document, type Section } from "./document.ts";
+import { failureRows } from "./failures.ts";
 import { distributionFigure, endOf, type NamedOverlay, timeFigures } from "./figures.ts";
 import { formatCount, formatMs, formatRatio, plural, sentence, spreadText } from "./format.ts";
 import { historySection } from "./history.ts";
@@ -48,6 +49,7 @@ export function renderReport(
     summary.objectives.length === 0
       ? null
       : { id: "objectives", title: "Objectives", content: shown(objectivesTable(summary)) },
+    failures(summary),
     run && { id: "time", title: "Over time", content: timeFigures(run, summary, points, overlay) },
     run && {
       id: "percentiles",
@@ -131,6 +133,22 @@ function operations(summary: Summary): Html {
     ["operation", "p50:", "p99:", "max:", "never sent:", "errors"],
     rows,
   )}`;
+}
+
+function failures(summary: Summary): Section | null {
+  const rows = failureRows(summary).map(({ operation, count, reason, example }) => [
+    operation,
+    count,
+    html`<span class="quoted">${reason}</span>`,
+    example === undefined ? "–" : html`<code class="quoted">${example}</code>`,
+  ]);
+  if (rows.length === 0) return null;
+  const heads = ["operation", "failed:", "reason", "example answer"];
+  return {
+    id: "failures",
+    title: "Failures",
+    content: table("The most common failures in the measure phase", heads, rows),
+  };
 }
 
 type Seen = readonly [atMs: number | null, what: string];

@@ -150,6 +150,7 @@ svg.narrow { display: none; }
 details { margin-top: 1.5rem; }
 summary { cursor: pointer; font-weight: 600; padding: 0.25rem 0; }
 pre { background: var(--wash); margin: 0.5rem 0 0; padding: 1rem; overflow-x: auto; font: 0.85rem/1.5 ui-monospace, "SFMono-Regular", Menlo, Consolas, "Liberation Mono", monospace; }
+.quoted { overflow-wrap: anywhere; }
 code { font: 0.9em ui-monospace, "SFMono-Regular", Menlo, Consolas, "Liberation Mono", monospace; }
 [hidden] { display: none !important; }
 .pages { max-width: 58rem; margin: 0 auto; padding: 0.75rem 1.5rem 0; }

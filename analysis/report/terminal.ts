@@ -1,6 +1,7 @@
 import { stripVTControlCharacters, styleText } from "node:util";
 import type { ObjectiveResult, Reason, Summary, Verdict } from "../../schema/summary.ts";
 import { conclusion } from "./conclusion.ts";
+import { failureRows } from "./failures.ts";
 import { plural, sentence } from "./format.ts";
 import { writesText } from "./lost-writes.ts";
 import {
@@ -25,7 +26,7 @@ export interface RenderOptions {
 type Style = Parameters<typeof styleText>[0];
 type Paint = (style: Style, text: string) => string;
 
-/** Lost writes that are shown; the report has more. */
+/** Lost writes, and failure messages of each operation, that are shown; the report has more. */
 const mostExamples = 3;
 
 const verdictStyle: Readonly<Record<Verdict, Style>> = { pass: "green", fail: "red", invalid: "yellow" };
@@ -40,6 +41,7 @@ export function renderSummary(summary: Summary, options: RenderOptions): string 
     remarks("Why the run cannot be believed", summary.reasons, paint, wrap),
     lines(summaryTable(objectivesTable(summary), paint), ...objectiveNotes(summary.objectives, wrap)),
     operations(summary, paint, options.width),
+    failures(summary, paint, wrap),
     summaryTable(faultsTable(summary), paint),
     durability(summary, paint),
     summaryTable(replicationTable(summary), paint),
@@ -115,6 +117,14 @@ function operations(summary: Summary, paint: Paint, width: number): string {
   const spare = whole.heads.indexOf("p99.9:");
   const rows = whole.rows.map((row) => row.toSpliced(spare, 1));
   return summaryTable({ ...whole, heads: whole.heads.toSpliced(spare, 1), rows }, paint);
+}
+
+function failures(summary: Summary, paint: Paint, wrap: (text: string, indent: number) => string): string {
+  const rows = failureRows(summary, mostExamples).flatMap(({ operation, count, reason, example }) => [
+    wrap(`- ${operation}, ${count} × ${reason}`, 4),
+    example === undefined ? "" : paint("dim", wrap(`    example answer: ${example}`, 4)),
+  ]);
+  return rows.length === 0 ? "" : lines(paint("bold", "Most common failures"), ...rows);
 }
 
 function durability(summary: Summary, paint: Paint): string {

@@ -135,5 +135,8 @@ export function outcomeOf(
   reply: Reply<unknown>,
   attempts = 1,
 ): Outcome {
-  return reply.ok ? { ok: true, endpoint, attempts } : { ok: false, code: reply.code, endpoint, attempts };
+  if (reply.ok) return { ok: true, endpoint, attempts };
+  const { code, status, why } = reply;
+  const details = status !== undefined ? { answer: why } : why !== code && { message: why };
+  return { ok: false, code, ...details, endpoint, attempts };
 }

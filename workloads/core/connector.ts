@@ -61,6 +61,10 @@ export interface Outcome {
   readonly ok: boolean;
   /** Reason of a failure, as a short stable word; absent exactly when `ok`. */
   readonly code?: string;
+  /** Reason of a failure for people. Absent: the error message in `answer`. Results keep the most common ones. */
+  readonly message?: string;
+  /** Body of the answer to a failed operation. Results keep the start of one example for each message. */
+  readonly answer?: string;
   /** Ordinal of the member that answered, or was tried, last. */
   readonly endpoint: number;
   /** Members tried. */
@@ -127,6 +131,8 @@ export interface MeasurePhase {
 /** The client of one system, in one worker. */
 export interface Connector {
   readonly operations: Readonly<Record<string, (context: OperationContext) => Promise<Outcome>>>;
+  /** Values that are removed from failure messages, in addition to the network's credentials. */
+  readonly secrets?: readonly string[];
   /** Operations that are sent only when an outcome asks for them; the load draws from the others. */
   readonly followUps?: readonly string[];
   /** The request that does most of an operation, for views that know requests only. */

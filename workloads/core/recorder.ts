@@ -2,6 +2,7 @@ import type { Histogram } from "hdr-histogram-js";
 import type { OperationResult } from "../../schema/results.ts";
 import type { Progress } from "../../schema/run.ts";
 import type { EventLog } from "./events.ts";
+import { FailureTally } from "./failures.ts";
 import { emptyHistogram, encodeHistogram, recordUs, summaryMs } from "./histogram.ts";
 import type { Completed, LoadObserver } from "./load.ts";
 
@@ -28,6 +29,11 @@ class OperationRecord {
   readonly times = new Map<string, Histogram>();
   readonly intervals: Interval[] = [];
   readonly current = emptyHistogram();
+  readonly failures: FailureTally;
+
+  constructor(secrets: readonly string[]) {
+    this.failures = new FailureTally(secrets);
+  }
 
   interval(second: number): Interval {
     while (this.intervals.length <= second) {
@@ -56,6 +62,7 @@ class OperationRecord {
       sent: this.sent,
       succeeded: this.succeeded,
       errors: Object.fromEntries([...this.errors].sort(([a], [b]) => (a < b ? -1 : 1))),
+      ...(this.errors.size > 0 && { failures: this.failures.groups }),
       dropped: this.dropped,
       latency: encodeHistogram(this.latency),
       successLatency: encodeHistogram(this.successLatency),
@@ -95,9 +102,16 @@ export class Recorder implements LoadObserver {
   /**
    * @param startUs The shared start, µs since 1970.
    * @param measureUs When the measure phase begins.
+   * @param secrets Values that are removed from failure messages.
    */
-  constructor(operations: readonly string[], startUs: number, measureUs: number, events: EventLog) {
-    this.#records = new Map(operations.map((name) => [name, new OperationRecord()]));
+  constructor(
+    operations: readonly string[],
+    startUs: number,
+    measureUs: number,
+    events: EventLog,
+    secrets: readonly string[] = [],
+  ) {
+    this.#records = new Map(operations.map((name) => [name, new OperationRecord(secrets)]));
     this.#startUs = startUs;
     this.#measureUs = measureUs;
     this.#events = events;
@@ -150,6 +164,7 @@ export class Recorder implements LoadObserver {
         }
       } else {
         record.errors.set(code, (record.errors.get(code) ?? 0) + 1);
+        record.failures.add(code, done.outcome);
       }
     }
     this.#events.add(done, measured, code);

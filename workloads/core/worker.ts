@@ -13,6 +13,7 @@ import { type Connector, loadConnector } from "./connector.ts";
 import { watchCpuSupply } from "./cpu-supply.ts";
 import { checkDurability, readerOf } from "./durability.ts";
 import { EventLog } from "./events.ts";
+import { secretsIn } from "./failures.ts";
 import { cpuBetween, EventLoopWatch, readCpu } from "./health.ts";
 import { summaryMs } from "./histogram.ts";
 import { watchIdle } from "./idle.ts";
@@ -49,6 +50,7 @@ const stoppedReadBackLimitMs = 5_000;
 export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise<void> {
   const { spec, worker } = task;
   const connector = await (await loadConnector(spec.system)).connect(spec, { worker, credentials: task.credentials });
+  const secrets = [...(connector.secrets ?? []), ...(await secretsIn(task.credentials))];
   const conductor = new ConductorClient({ url: spec.conductorUrl, run: spec.run, token: task.token, worker });
   const beginTelemetry = await loadTelemetry(spec, task, connector);
   const folder = await mkdtemp(join(tmpdir(), "orrery-driver-"));
@@ -72,6 +74,7 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
       beginTelemetry,
       over: over.signal,
       before,
+      secrets,
     });
     await deliver(conductor, folder, measured);
     const { user, system } = process.cpuUsage();
@@ -86,6 +89,8 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
 
 interface Session {
   readonly connector: Connector;
+  /** Values that are removed from failure messages. */
+  readonly secrets: readonly string[];
   readonly conductor: ConductorClient;
   readonly startAtMs: number;
   readonly offset: ClockOffset;
@@ -114,7 +119,7 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
   const measureUs = startUs + Math.round(spec.phases.warmupMs * 1000);
   const endUs = measureUs + Math.round(spec.phases.measureMs * 1000);
   const events = new EventLog(worker, spec.run);
-  const recorder = new Recorder(Object.keys(spec.operations), startUs, measureUs, events);
+  const recorder = new Recorder(Object.keys(spec.operations), startUs, measureUs, events, session.secrets);
   const writes = new WriteLog();
   const replication = watchReplication(task, session, clock);
   const telemetry = session.beginTelemetry(measureUs);

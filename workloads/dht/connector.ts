@@ -148,9 +148,11 @@ function contentOf({ random, sequence }: OperationContext, run: string, size: nu
 
 function outcomeOf({ endpoint: { ordinal: endpoint } }: DhtMember, said: Answer | Attempt): Outcome {
   const failed = (code: string): Outcome => ({ ok: false, code, endpoint, attempts: 1 });
-  if ("kind" in said) return failed(said.kind === "failure" ? said.code : `http_${said.status}`);
+  if ("kind" in said) {
+    return said.kind === "failure" ? failed(said.code) : { ...failed(`http_${said.status}`), answer: said.body };
+  }
   if (said.error === undefined) return { ok: true, endpoint, attempts: 1 };
-  return failed(said.error === "not found" ? "not_found" : "error");
+  return { ...failed(said.error === "not found" ? "not_found" : "error"), message: said.error };
 }
 
 /** Enough for a member that works; those that hang are as good as gone. */

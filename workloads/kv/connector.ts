@@ -92,7 +92,7 @@ const ask = (members: Members, request: MemberRequest, { headers, remainingMs }:
 function writeOutcome(chosen: ChosenKey, value: string | null, asked: Asked): Outcome {
   const event = eventOf(asked.attempt);
   return {
-    ...outcomeOf(asked),
+    ...outcomeOf(asked, value === null),
     write: { ...chosen, value, lingering: asked.lingering, ...(isRefused(asked) && { refused: true }) },
     ...(event === undefined ? {} : { event }),
   };
@@ -100,13 +100,14 @@ function writeOutcome(chosen: ChosenKey, value: string | null, asked: Asked): Ou
 
 const pathOf = (key: string): string => `/kv/${encodeURIComponent(key)}`;
 
-function outcomeOf({ attempt, member, attempts }: Asked): Outcome {
+/** @param mayBeAbsent Status 404 means that the key has no value; for a put it is a failure. */
+function outcomeOf({ attempt, member, attempts }: Asked, mayBeAbsent = true): Outcome {
   const endpoint = member.endpoint.ordinal;
   if (attempt.kind === "failure") {
     return { ok: false, code: attempt.code, endpoint, attempts };
   }
-  const ok = attempt.status === 200 || attempt.status === 404; // absent is an answer
-  return ok ? { ok, endpoint, attempts } : { ok, code: errorCodeOf(attempt), endpoint, attempts };
+  const ok = attempt.status === 200 || (attempt.status === 404 && mayBeAbsent);
+  return ok ? { ok, endpoint, attempts } : { ok, code: errorCodeOf(attempt), answer: attempt.body, endpoint, attempts };
 }
 
 /** The value in an answer to GET; null where the key was absent. */

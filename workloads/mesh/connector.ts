@@ -66,8 +66,10 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     const attempt = peer.problem ?? (await peer.attempt({ headers, ...request }, remainingMs()));
     const endpoint = peer.endpoint.ordinal;
     if (attempt.kind === "failure") return failure(attempt.code, endpoint);
-    const ok = attempt.status < 300 || attempt.status === 404; // absent is an answer
-    return ok ? { ok, endpoint, attempts: 1 } : failure(`http_${attempt.status}`, endpoint);
+    const ok = attempt.status < 300 || (attempt.status === 404 && request.method === "GET"); // absent is an answer
+    return ok
+      ? { ok, endpoint, attempts: 1 }
+      : { ...failure(`http_${attempt.status}`, endpoint), answer: attempt.body };
   };
   /** Each key is written at one peer only: of two peers that write at a time, the document keeps either value. */
   const write = async (context: OperationContext): Promise<Outcome> => {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
+import { messageOf } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run.ts";
 import { deployGas, putGas, transferGas } from "../../schema/systems/quorum-gas-costs.ts";
 import { contractLimitMs } from "../../schema/systems/quorum-network.ts";
@@ -155,7 +156,7 @@ class QuorumClient {
       return { ok: true, endpoint, attempts: 1 };
     } catch (error) {
       const code = error instanceof NoContract ? "no_contract" : codeOf(error);
-      return { ok: false, code, endpoint, attempts: 1 };
+      return { ok: false, code, message: messageOf(error), endpoint, attempts: 1 };
     }
   }
 
@@ -172,7 +173,7 @@ class QuorumClient {
       return await this.#session.sender.send({ ...content, data }, node.way, context);
     } catch (error) {
       if (!(error instanceof PayloadRefusal)) throw error;
-      return { ok: false, code: error.code, endpoint: node.node.endpoint.ordinal, attempts: 1 };
+      return { ok: false, code: error.code, message: error.message, endpoint: node.node.endpoint.ordinal, attempts: 1 };
     }
   }
 

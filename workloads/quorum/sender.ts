@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../schema/errors.ts";
 import type { OperationContext, Outcome } from "../core/connector.ts";
 import type { Account } from "./accounts.ts";
 import type { Inclusions, Receipt } from "./inclusions.ts";
@@ -109,7 +110,13 @@ export class Sender {
     try {
       await account.ready(first);
     } catch (error) {
-      return { ok: false, code: codeOf(error), endpoint: first.endpoint.ordinal, attempts: 1 };
+      return {
+        ok: false,
+        code: codeOf(error),
+        message: messageOf(error),
+        endpoint: first.endpoint.ordinal,
+        attempts: 1,
+      };
     }
     const nonce = account.take();
     const signed = way.sign({ ...content, nonce, gasPrice: this.#chain.gasPrice }, account);
@@ -122,7 +129,7 @@ export class Sender {
       if (handed.code === "nonce") account.settled(nonce); // another transaction has it
       if (handed.code !== "nonce" && handed.surelyNot) account.giveBack(nonce);
       else account.doubt();
-      return { ok: false, code: handed.code, endpoint, attempts };
+      return { ok: false, code: handed.code, message: handed.message, endpoint, attempts };
     }
     const found = await this.#insist(receipt, signed, way, endpoint, context);
     if (found === undefined) {
@@ -171,11 +178,12 @@ export class Sender {
           if (meaning === "known" || ((meaning === "low" || distributed) && !surelyNot)) {
             return { endpoint, attempts, code: undefined, surelyNot: false }; // it is there, or was, by an earlier attempt
           }
-          return { endpoint, attempts, code: meaning === "low" || meaning === "taken" ? "nonce" : meaning, surelyNot };
+          const code = meaning === "low" || meaning === "taken" ? "nonce" : meaning;
+          return { endpoint, attempts, code, message: error.message, surelyNot };
         }
         surelyNot &&= error instanceof RpcSilence && !error.sent;
         if (remainingMs() < leastAttemptMs) {
-          return { endpoint, attempts, code: codeOf(error), surelyNot };
+          return { endpoint, attempts, code: codeOf(error), message: messageOf(error), surelyNot };
         }
         await sleep(pauseMs);
         node = way.node ?? this.node(endpoint + 1);

@@ -13,6 +13,7 @@ class Mesh {
   readonly entries = new Map<string, string>();
   readonly gone = new Set<number>();
   readonly reports = new Map<number, Partial<Report>>();
+  hasEntries = true;
   plan: Record<string, unknown> | undefined;
   readonly #servers: Server[] = [];
 
@@ -24,6 +25,7 @@ class Mesh {
           const body = await text(request);
           const { url = "", method } = request;
           if (url.startsWith("/entries/")) {
+            if (!this.hasEntries) return response.writeHead(404).end("no route");
             if (method === "PUT") this.entries.set(url, body);
             const found = this.entries.get(url);
             response.statusCode = method === "PUT" ? 204 : found === undefined ? 404 : 200;
@@ -188,4 +190,10 @@ test("a peer has its role as long as it answers", async () => {
   await expect.poll(() => role(endpoint)).toEqual({ pod: "mesh-0", ordinal: 0, role: "peer" });
   mesh.gone.add(0);
   expect(await role(endpoint)).toBeUndefined();
+});
+
+test("status 404 does not acknowledge a write", async () => {
+  await begin();
+  mesh.hasEntries = false;
+  expect(await perform("write")).toMatchObject({ ok: false, code: "http_404", answer: "no route" });
 });

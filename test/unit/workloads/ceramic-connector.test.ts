@@ -139,7 +139,12 @@ describe("operations", () => {
   test("a peer that refuses fails the operation with its status; afterwards it works again", async () => {
     const connector = await connected({ update: 1, read: 1 }, { authors: 1, shapes: ["small"] });
     network.peer(0).refusing = true;
-    expect(await perform(connector, "update", 1)).toMatchObject({ ok: false, code: "http_500", endpoint: 0 });
+    expect(await perform(connector, "update", 1)).toMatchObject({
+      ok: false,
+      code: "http_500",
+      answer: expect.any(String),
+      endpoint: 0,
+    });
     network.peer(0).refusing = false;
     expect(await perform(connector, "update", 2)).toMatchObject({ ok: true });
   });

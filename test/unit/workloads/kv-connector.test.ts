@@ -141,6 +141,23 @@ describe("failing members", () => {
     expect(performance.now() - begunMs).toBeLessThan(10_000);
   });
 
+  test("a slow member's answer counts even after the request went to others", async () => {
+    behave("hold", "hold", "hold");
+    const holding = () => members.filter(({ requests }) => requests.length > 0);
+    const outcome = perform("put", 6_000);
+    await expect.poll(holding, { interval: 10 }).toHaveLength(1);
+    const [first] = holding();
+    await expect.poll(() => holding().length, { timeout: 4_000 }).toBeGreaterThan(1);
+    first?.release();
+    expect(await outcome).toMatchObject({ ok: true, endpoint: first?.ordinal, write: { lingering: true } });
+    expect(first?.requests).toHaveLength(1);
+  });
+
+  test("status 404 does not acknowledge a put", async () => {
+    behave("404", "404", "404");
+    expect(await perform("put")).toMatchObject({ ok: false, code: "http_404", answer: "no route" });
+  });
+
   test("when none can serve, the last word is the code and the time-out holds", async () => {
     behave("503", "503", "503");
     const begunMs = performance.now();

@@ -27,5 +27,5 @@ test("a payload that Tessera took at an attempt without an answer is there, and 
 });
 
 test("one that was refused at once is not", async () => {
-  expect(await send(duplicate)).toMatchObject({ ok: false, code: "refused", attempts: 1 });
+  expect(await send(duplicate)).toMatchObject({ ok: false, code: "refused", message: duplicate.message, attempts: 1 });
 });

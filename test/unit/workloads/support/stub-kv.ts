@@ -9,6 +9,7 @@ import { StubFeed, StubLog } from "./stub-feed.ts";
  */
 export type Behaviour =
   | "serve"
+  | "404"
   | "503"
   | "504"
   | "applied-504"
@@ -147,6 +148,9 @@ export class StubMember {
       }
     };
     switch (this.behaviour) {
+      case "404":
+        response.writeHead(404).end("no route");
+        return;
       case "503":
         send(response, 503, { error: "no leader is known", code: "no_leader" });
         return;
