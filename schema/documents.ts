@@ -6,6 +6,7 @@ import {
   isNode,
   isScalar,
   parseDocument,
+  Scalar,
   type ScalarTag,
   type Tags,
   visit,
@@ -28,6 +29,24 @@ const keepingSource = (tag: ScalarTag): ScalarTag => ({
       : (tag.stringify?.(item, ...rest) ?? String(item.value)),
 });
 
+/** Turns integer keys beyond 2^53 into strings, because converting a mapping to an object would round them. */
+function keepLargeKeys(tree: Document): void {
+  visit(tree, {
+    Scalar: (place, node) => {
+      if (place === "key" && typeof node.value === "number" && /^-?\d{16,}$/.test(node.source ?? ""))
+        node.value = node.source;
+    },
+  });
+}
+
+/** Returns a value whose numbers remember how they were written. `texts` is the same value with numbers as their source. */
+function withSources(value: unknown, texts: unknown): unknown {
+  if (typeof value === "number") return Object.assign(new Scalar(value), { source: String(texts) });
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.entries(value).map(([key, inner]) => [key, withSources(inner, Object(texts)[key])] as const);
+  return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
+}
+
 /** Entries of a list, those that are left out included. */
 const longestList = 1_000;
 
@@ -47,6 +66,7 @@ export class YamlDocument {
     this.tree = tree;
     this.includes = includes;
     this.#locate = locate;
+    keepLargeKeys(tree);
   }
 
   /** Its content, with the values that aliases and merge keys stand for. */
@@ -113,6 +133,7 @@ export class YamlDocument {
     }
     this.tree.setIn(path, value);
     includeFiles(this.tree, this.file, () => "--set");
+    keepLargeKeys(this.tree);
     this.#changed.push(path);
   }
 
@@ -122,7 +143,9 @@ export class YamlDocument {
       const parent = path.slice(0, depth);
       if (isCollection(this.tree.getIn(parent, true))) continue;
       const value = this.valueAt(parent);
-      if (typeof value === "object" && value !== null) this.tree.setIn(parent, this.tree.createNode(value));
+      if (typeof value !== "object" || value === null) continue;
+      const texts = parent.reduce((inner, key) => Object(inner)[key], this.texts);
+      this.tree.setIn(parent, this.tree.createNode(withSources(value, texts)));
     }
   }
 

@@ -2,6 +2,7 @@ import { Environment, type ParseResult } from "@marcbachmann/cel-js";
 import { z } from "zod";
 import { withRe2Matches } from "./cel-matches.ts";
 import { messageOf } from "./errors.ts";
+import { parseExactJson } from "./exact-numbers.ts";
 import { Sample, yamlText } from "./fixes.ts";
 import { plainText } from "./plain-text.ts";
 
@@ -16,6 +17,32 @@ interface Braces {
   readonly forPrograms?: boolean;
 }
 
+type Numeric = number | bigint;
+
+const exactIfIntegers =
+  (exact: (a: bigint, b: bigint) => bigint, rounded: (a: number, b: number) => number) =>
+  (a: Numeric, b: Numeric): Numeric =>
+    [a, b].every((one) => typeof one === "bigint" || Number.isInteger(one))
+      ? exact(BigInt(a), BigInt(b))
+      : rounded(Number(a), Number(b));
+
+/** CEL does not mix `int` and `double`, but a JSON number is an `int` above 2^53 and a `double` below, so expressions must. */
+const mixedArithmetic = {
+  "+": exactIfIntegers(
+    (a, b) => a + b,
+    (a, b) => a + b,
+  ),
+  "-": exactIfIntegers(
+    (a, b) => a - b,
+    (a, b) => a - b,
+  ),
+  "*": exactIfIntegers(
+    (a, b) => a * b,
+    (a, b) => a * b,
+  ),
+  "/": (a: Numeric, b: Numeric) => Number(a) / Number(b),
+};
+
 /** The language of users' expressions, CEL, with the variables that are known at one place of the experiment file. */
 export class Language {
   readonly #environment: Environment;
@@ -26,7 +53,12 @@ export class Language {
   constructor(variables: Readonly<Record<string, string>>, braces: Braces = {}) {
     this.#environment = withRe2Matches(new Environment())
       .registerFunction("string.base64(): string", (text: string) => Buffer.from(text).toString("base64"))
-      .registerFunction("string.unbase64(): string", (text: string) => Buffer.from(text, "base64").toString());
+      .registerFunction("string.unbase64(): string", (text: string) => Buffer.from(text, "base64").toString())
+      .registerFunction("string.json(): dyn", parseExactJson);
+    for (const [operator, apply] of Object.entries(mixedArithmetic)) {
+      this.#environment.registerOperator(`int ${operator} double: dyn`, apply);
+      this.#environment.registerOperator(`double ${operator} int: dyn`, apply);
+    }
     for (const [name, type] of Object.entries(variables)) this.#environment.registerVariable(name, type);
     this.names = Object.keys(variables);
     this.braces = braces;

@@ -3,6 +3,7 @@ import { pathToFileURL } from "node:url";
 import { z } from "zod";
 import { readDocuments, YamlDocument } from "./documents.ts";
 import { InputError, messageOf, type Problem, refusal } from "./errors.ts";
+import { stringifyExactJson, unsafeIntegersIn } from "./exact-numbers.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
 import { crossFieldProblems, experimentWarnings } from "./experiment-problems.ts";
 import { writtenJsonSchema } from "./json-schema.ts";
@@ -17,7 +18,7 @@ import { type SystemName, systemNames } from "./systems/index.ts";
 import { readTextFile } from "./text-file.ts";
 import { withTexts } from "./texts-as-written.ts";
 import { decodeText } from "./yaml-text.ts";
-import { parseOptions, problemsOf, segmentsOf } from "./zod-issues.ts";
+import { parseOptions, pathText, problemsOf, segmentsOf } from "./zod-issues.ts";
 
 /** An experiment, checked and resolved, with what it was made from. */
 export interface LoadedExperiment {
@@ -59,12 +60,20 @@ interface Source {
   readonly text: string;
   /** Text that the user did not write, so that its lines say nothing. */
   readonly generated?: boolean;
+  readonly warnings?: readonly Problem[];
 }
 
 async function readSource(file: string): Promise<Source> {
-  return isModule(file)
-    ? { file, text: `${JSON.stringify(await importExperiment(file), null, 2)}\n`, generated: true }
-    : { file, text: decodeText(await readTextFile(file, example), file) };
+  if (!isModule(file)) return { file, text: decodeText(await readTextFile(file, example), file) };
+  const written = await importExperiment(file);
+  const text = `${stringifyExactJson(written, 2)}\n`;
+  const warnings = unsafeIntegersIn(written).map(([path, value]) => ({
+    at: file,
+    path: pathText(path),
+    rule: `${value} is above 2^53, so JavaScript may have rounded what you wrote.`,
+    fix: `Write it as a bigint, such as ${BigInt(value)}n.`,
+  }));
+  return { file, text, generated: true, warnings };
 }
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
@@ -174,7 +183,8 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
   const texts = () => fieldsOf(document?.texts);
   const resolved = resolveExperiment(fieldsOf(document?.value), locate, { ...options, texts });
   const source = document?.includes === true ? undefined : unchanged;
-  return { ...resolved, source: source ?? String(document), files: sources.map(({ file }) => file), changes };
+  const warnings = [...sources.flatMap((one) => one.warnings ?? []), ...resolved.warnings];
+  return { ...resolved, warnings, source: source ?? String(document), files: sources.map(({ file }) => file), changes };
 }
 
 function changeField(document: YamlDocument, path: string, text: string): void {
@@ -220,7 +230,13 @@ function resolveExperiment(
   }
   const system = systemIn(written, place);
   const schema = schemaFor(system, "network" in written ? written.network : undefined, recorded);
-  const given = texts === undefined ? written : withTexts(written, texts(), () => writtenJsonSchema(schema));
+  const rounded: Problem[] = [];
+  const warnOfRounding = (path: readonly PropertyKey[], digits: string, value: number): void => {
+    const rule = `this field holds a floating-point number, so ${digits} is rounded.`;
+    rounded.push({ path: pathText(path), rule, fix: `Write ${value.toExponential()} if that is close enough.` });
+  };
+  const given =
+    texts === undefined ? written : withTexts(written, texts(), () => writtenJsonSchema(schema), warnOfRounding);
   const result = schema.safeParse(given, parseOptions);
   if (!result.success) {
     throw new InputError(problemsOf(result.error, writtenJsonSchema(schema), given).map(place));
@@ -230,7 +246,7 @@ function resolveExperiment(
   if (problems.length > 0) {
     throw new InputError(problems.map(place));
   }
-  return { experiment, warnings: experimentWarnings(experiment).map(place) };
+  return { experiment, warnings: [...rounded, ...experimentWarnings(experiment)].map(place) };
 }
 
 /** Whoever asks Prometheus something gets it. */

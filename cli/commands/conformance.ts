@@ -31,6 +31,6 @@ export const command = new Command()
 
 /** The system of an experiment, and what its runs say of the network. */
 async function describedIn(file: string, session: Session, options: CommonOptions) {
-  const { network } = (await readExperiment([file], session, options)).experiment;
-  return { name: network.system, parameters: { ...systemOf(network).client?.(network) } };
+  const { network, workload } = (await readExperiment([file], session, options)).experiment;
+  return { name: network.system, parameters: { ...systemOf(network).client?.(network), timeoutMs: workload.timeout } };
 }

@@ -1,5 +1,7 @@
 import { z } from "zod";
+import { bracedNumber, digitsInBraces } from "../exact-numbers.ts";
 import { expressionField, Language, templateField } from "../expressions.ts";
+import { durationSchema } from "../units.ts";
 
 /** Variables of a request: the key and the value of the operation. */
 export const requestLanguage = new Language({ key: "string", value: "string" });
@@ -35,13 +37,26 @@ const request = {
   body: template.optional().meta({ description: "Body as a text.", examples: ["{value}"] }),
   json: z
     .unknown()
+    .transform(withoutBigints)
     .optional()
-    .meta({ description: "Body as JSON; its texts may have values in braces.", examples: [{ key: "{key.base64()}" }] }),
+    .meta({
+      description: "Body as JSON; its texts may have values in braces. Numbers keep all their digits.",
+      examples: [{ key: "{key.base64()}" }],
+      exactNumbers: true,
+    }),
   form: z
     .record(z.string().min(1), template)
     .optional()
     .meta({ description: "Body as the fields of an HTML form.", examples: [{ value: "{value}" }] }),
 };
+
+/** Experiments in TypeScript write large integers as bigints, which JSON cannot hold. */
+function withoutBigints(value: unknown): unknown {
+  if (typeof value === "bigint") return bracedNumber(value);
+  if (Array.isArray(value)) return value.map(withoutBigints);
+  if (typeof value !== "object" || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withoutBigints(inner)]));
+}
 
 type AnyRequest = z.output<z.ZodObject<typeof request>>;
 
@@ -53,6 +68,7 @@ function checkRequest(written: AnyRequest, context: z.RefinementCtx): void {
   const bodies = (["body", "json", "form"] as const).filter((kind) => written[kind] !== undefined);
   if (bodies.length > 1) add(`a request has one body, not ${bodies.join(" and ")}`);
   for (const [place, text] of textsIn(written.json)) {
+    if (digitsInBraces(text) !== undefined) continue;
     const { error } = template.safeParse(text);
     for (const { message } of error?.issues ?? [])
       context.addIssue({ code: "custom", path: ["json", ...place], message });
@@ -71,7 +87,8 @@ function textsIn(value: unknown, place: readonly (string | number)[] = []): [(st
 const ok = expressionField(answerLanguage, "bool")
   .optional()
   .meta({
-    description: "True for an answer that means success; else a status below 300 does.",
+    description:
+      "True for an answer that means success. Default: a status below 300 without a JSON-RPC or GraphQL error in the body.",
     examples: ["json.ok"],
   });
 
@@ -80,10 +97,20 @@ export const operationSchema = z
   .strictObject({
     ...request,
     ok,
+    resendAfter: z
+      .union([z.literal("never"), durationSchema({ min: "10ms", max: "10m" })], {
+        error: 'it is a duration from 10ms to 10m, such as 2s, or "never"',
+      })
+      .optional()
+      .meta({
+        description:
+          "Time without an answer after which the request is also sent to another member. With `never`, no second member gets a request that may have taken effect. Default: 1s, but only while the operation normally takes less than 500ms.",
+        examples: ["never", "3s"],
+      }),
     writes: z
       .literal(true)
       .optional()
-      .meta({ description: "It gives {key} the value {value}. It may be sent again where the answer stays away." }),
+      .meta({ description: "It gives {key} the value {value}. It may be sent more than once; see `resendAfter`." }),
     deletes: z.literal(true).optional().meta({ description: "It removes {key}. It may be sent again, too." }),
     reads: expressionField(answerLanguage, "string")
       .optional()
@@ -101,6 +128,8 @@ export const operationSchema = z
     const effects = (["writes", "deletes", "reads"] as const).filter((name) => written[name] !== undefined);
     const add = (message: string) => context.addIssue({ code: "custom", message });
     if (effects.length > 1) add(`an operation does one thing, not ${effects.join(" and ")}`);
+    if (written.call !== undefined && typeof written.resendAfter === "number")
+      add("resendAfter with a duration is for HTTP requests; a call is never resent");
     const needed =
       effects.length === 0 || written.call !== undefined ? [] : written.writes ? ["key", "value"] : ["key"];
     for (const name of needed.filter((one) => !uses(written, one)))
@@ -129,7 +158,7 @@ export const roleSchema = z
     }),
     id: expressionField(answerLanguage, "string")
       .optional()
-      .meta({ description: "The member's own id.", examples: ["json.header.member_id"] }),
+      .meta({ description: "The member's own id: a string or an integer.", examples: ["json.header.member_id"] }),
   })
   .superRefine((written, context) => {
     checkRequest(written, context);
@@ -138,6 +167,12 @@ export const roleSchema = z
     );
     for (const { message } of error?.issues ?? []) context.addIssue({ code: "custom", path: ["leader"], message });
   });
+
+/** An operation as drivers get it, with its duration in milliseconds. */
+export const plannedOperationSchema = z.object({
+  ...operationSchema.shape,
+  resendAfter: z.union([z.literal("never"), z.number()]).optional(),
+});
 
 export type Operation = z.output<typeof operationSchema>;
 export type RoleQuestion = z.output<typeof roleSchema>;

@@ -130,12 +130,24 @@ export const custom = defineSystem({
     ...callProblems(section),
     ...podsIn(section).flatMap(([place, { files }]) => sizeProblems(`${place}.files`, files)),
   ],
-  warnings: (section) =>
-    podsIn(section).flatMap(([place, pods]) => [
+  warnings: (section) => [
+    ...podsIn(section).flatMap(([place, pods]) => [
       ...textWarnings(place, pods),
       ...fileWarnings(`${place}.files`, pods.files),
     ]),
+    ...roundingWarnings(section),
+  ],
 });
+
+/** The CEL library's own `bytes.json()` uses `JSON.parse`, and cannot be replaced. */
+const roundingWarnings = (section: Section): Finding[] =>
+  requestsIn(section)
+    .filter(([, request]) => /\bbytes\([^"]*\)\.json\(\)/.test(JSON.stringify(request ?? {})))
+    .map(([place]) => ({
+      path: `network.${place}`,
+      rule: "bytes(text).json() rounds integers above 2^53.",
+      fix: "Write text.json(), which keeps them exact.",
+    }));
 
 /** The sections of all groups of pods, with their places. */
 const podsIn = (section: Section): (readonly [place: string, pods: PodSection])[] => [

@@ -39,6 +39,8 @@ export function compileAskOnce(
       dispatcher,
       signal: AbortSignal.timeout(limitMs),
     });
-    return { kind: "answer", status: answer.statusCode, body: await answer.body.text() };
+    const { location } = answer.headers;
+    const redirect = typeof location === "string" && { location };
+    return { kind: "answer", status: answer.statusCode, body: await answer.body.text(), ...redirect };
   };
 }

@@ -1,6 +1,5 @@
-import type { Operation } from "../../schema/systems/custom-requests.ts";
 import type { Answer, Bearing } from "../core/exchange.ts";
-import { compileMeaning } from "./requests.ts";
+import type { Meaning } from "./meaning.ts";
 
 /** By HTTP's rules the request was not carried out, and somebody else is to be asked: redirects, Misdirected Request, Too Early. */
 const refusals = [307, 308, 421, 425];
@@ -14,13 +13,11 @@ const undecided = [301, 302, 408, 429, 500, 502, 503, 504];
  * Whether another member may serve where one did not. Other errors, such as 400, 401, 404, 409 and 412, are about the request
  * itself: all members would give them.
  */
-export function compileBearing(operation: Operation): (answer: Answer) => Bearing {
-  const meaningOf = compileMeaning(operation);
+export function compileBearing(meaningOf: (answer: Answer) => Meaning): (answer: Answer) => Bearing {
   return (answer) => {
     const { status } = answer;
-    if (status < 300 && operation.ok === undefined) return "final";
     const meaning = meaningOf(answer);
-    if (!("code" in meaning) || meaning.code === "unexpected_answer") return "final";
+    if (!("code" in meaning) || meaning.isFinal) return "final";
     if (refusals.includes(status)) return "refused";
     // Services with a status of 200 for everything say in the body that they do not lead.
     return status < 300 || undecided.includes(status) ? "undecided" : "final";

@@ -1,14 +1,22 @@
 import { randomUUID } from "node:crypto";
-import { InputError } from "../../schema/errors.ts";
+import { z } from "zod";
+import { InputError, messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run.ts";
-import type { Operation } from "../../schema/systems/custom-requests.ts";
+import type { Operation, Request } from "../../schema/systems/custom-requests.ts";
 import { type CheckServer, checkRules } from "../core/conformance.ts";
+import type { Answer } from "../core/exchange.ts";
+import { compileExcerpt } from "../core/failures.ts";
 import { type AskOnce, compileAskOnce } from "./ask.ts";
+import { compileMeaning, isRedirect, statusText } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
-import { compileMeaning } from "./requests.ts";
-import { role } from "./role.ts";
+import { secretHeaderValues } from "./requests.ts";
+import { roleLimitMs } from "./role.ts";
+import { leaderIn } from "./trials.ts";
 
-const limitMs = 5_000;
+/** A member that was just started gets this long, even if the experiment's timeout is shorter. */
+const leastLimitMs = 5_000;
+const mostProblemLength = 500;
+const parametersSchema = clientSchema.extend({ timeoutMs: z.number().default(0) });
 
 /** An operation as it is tried: returns what it has read, and throws an Error that says why it failed. */
 type Try = (key: string, value?: string) => Promise<string | null | undefined>;
@@ -19,15 +27,23 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
     const rule = "a network of one's own is described by its experiment.";
     throw new InputError([{ path: "system", rule, fix: "Name its file in place of the system." }]);
   }
-  const client = clientSchema.parse(parameters);
+  const client = parametersSchema.parse(parameters);
+  const limitMs = Math.max(leastLimitMs, Math.ceil(client.timeoutMs));
   const { hostname, port } = new URL(address.includes("://") ? address : `http://${address}`);
   const endpoint: Endpoint = { group: "member", ordinal: 0, pod: "member-0", url: `http://${hostname}:${port}` };
   const [first = ""] = Object.keys(client.ports);
   const here = { ...client, ports: { ...client.ports, ...(port === "" ? {} : { [first]: Number(port) }) } };
 
+  const withLimit = (request: Request, ms: number): AskOnce => {
+    const ask = compileAskOnce(request, here, ms);
+    return (...args) =>
+      ask(...args).catch((error: unknown) => {
+        throw error instanceof Error && error.name === "TimeoutError" ? new Error(`no answer within ${ms} ms`) : error;
+      });
+  };
   const tries = Object.entries(here.operations).map(([name, operation]) => ({
     ...{ name, operation },
-    attempt: compileTry(operation, compileAskOnce(operation, here, limitMs), endpoint),
+    attempt: compileTry(operation, withLimit(operation, limitMs), endpoint),
   }));
   const readers = tries.filter(({ operation }) => operation.reads !== undefined);
   /** Has every read find a value. */
@@ -39,10 +55,21 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
   };
 
   const rules: Record<string, () => Promise<void>> = {};
-  if (here.role !== undefined) {
+  const { role } = here;
+  if (role !== undefined) {
     rules["it tells who leads"] = async () => {
-      if ((await role(endpoint, [endpoint], here)) === undefined)
-        throw new Error("it does not answer in time, or its answer does not tell");
+      const answer = await withLimit(role, roleLimitMs)(endpoint, { key: "", value: "" });
+      try {
+        leaderIn(role)(answer);
+      } catch (error) {
+        const status = answer.status < 300 ? "" : `${statusText(answer)}: `;
+        const advice = isRedirect(answer)
+          ? ". Redirects are not followed: every member must answer this request itself"
+          : "";
+        throw new Error(
+          compileExcerpt(secretHeaderValues(role))(status + messageOf(error), mostProblemLength) + advice,
+        );
+      }
     };
   }
   if (readers.length > 0) rules["a key that nobody wrote has no value"] = () => expectRead(randomUUID(), null);
@@ -70,9 +97,24 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
 
 function compileTry(operation: Operation, ask: AskOnce, endpoint: Endpoint): Try {
   const meaningOf = compileMeaning(operation);
+  const excerpt = compileExcerpt(secretHeaderValues(operation));
   return async (key, value = "") => {
-    const meaning = meaningOf(await ask(endpoint, { key, value }));
-    if ("code" in meaning) throw new Error(meaning.problem);
+    const answer = await ask(endpoint, { key, value });
+    const meaning = meaningOf(answer);
+    if ("code" in meaning)
+      throw new Error(excerpt(meaning.problem, mostProblemLength) + adviceOn(answer, meaning.code));
     return meaning.found;
   };
+}
+
+function adviceOn(answer: Answer, code: string): string {
+  if (isRedirect(answer)) {
+    const inRuns = [307, 308].includes(answer.status)
+      ? "A run asks the next member instead, but conformance asks only this one. "
+      : "";
+    return `. Redirects are not followed. ${inRuns}If this member redirects to its leader, give the leader's address; otherwise correct the operation's path`;
+  }
+  return ["rpc_error", "graphql_error"].includes(code)
+    ? `. The status is ${answer.status}; if this answer is a success, say so with the operation's \`ok\``
+    : "";
 }

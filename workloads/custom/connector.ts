@@ -6,16 +6,18 @@ import { keyDistribution } from "../../schema/systems/system.ts";
 import { plannedValueSizes } from "../../schema/value-sizes.ts";
 import { keyChoice } from "../core/choice.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";
-import type { Attempt } from "../core/exchange.ts";
+import type { Answer, Attempt } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { Members } from "../core/members.ts";
 import { seededRandom } from "../core/random.ts";
 import { type ChosenKey, SampledKeys } from "../core/sampled-keys.ts";
 import { valueMaker } from "../core/values.ts";
 import { compileBearing } from "./bearing.ts";
+import { compileMeaning, type Meaning } from "./meaning.ts";
 import { CalledMember, loadOwnConnector } from "./own-connector.ts";
+import { Pace } from "./pace.ts";
 import { clientSchema } from "./parameters.ts";
-import { atPort, compileMeaning, compileRequest } from "./requests.ts";
+import { atPort, compileRequest, secretHeaderValues } from "./requests.ts";
 
 export { role } from "./role.ts";
 export { trials } from "./trials.ts";
@@ -56,17 +58,18 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     return members;
   };
   const own = parameters.connector === undefined ? undefined : await loadOwnConnector(parameters.connector);
-  const askFor = (operation: Operation): Ask => {
+  const askFor = (operation: Operation, meaningOf: MeaningOf): Ask => {
     const port = portOf(ports, operation.port);
     if (operation.call !== undefined && own !== undefined) {
       const members = spec.endpoints.map((endpoint) => new CalledMember(endpoint, port, own));
       return byCall(operation.call, members, first);
     }
-    return overHttp(operation, membersAt(port, isJudged(operation) ? "/" : (ready?.get ?? "/")));
+    return overHttp(operation, meaningOf, membersAt(port, isJudged(operation) ? "/" : (ready?.get ?? "/")));
   };
-  const compiled = Object.entries(operations).map(
-    ([name, operation]) => [name, new CompiledOperation(operation, askFor(operation))] as const,
-  );
+  const compiled = Object.entries(operations).map(([name, operation]) => {
+    const meaningOf = compileMeaning(operation);
+    return [name, new CompiledOperation(operation, meaningOf, askFor(operation, meaningOf))] as const;
+  });
   // A read that may be old is repeated until it shows the write, so it will do where there is no other.
   const [, reader] =
     compiled.find(([name]) => isJudged(operations[name])) ??
@@ -83,6 +86,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     ),
     requests: Object.fromEntries(Object.entries(operations).map(([name, operation]) => [name, methodOf(operation)])),
     ...(reader === undefined ? {} : { readBackAt: (key: string, member: number) => reader.readBackAt(key, member) }),
+    secrets: Object.values(operations).flatMap(secretHeaderValues),
     close: async () => {
       await Promise.all([...groups.values()].map((members) => members.close()));
     },
@@ -101,7 +105,11 @@ interface Reply {
   readonly attempts: number;
   /** An attempt before the last may still take effect. */
   readonly lingering: boolean;
+  /** See `Asked.earlier`. */
+  readonly earlier?: Answer | undefined;
 }
+
+type MeaningOf = (answer: Answer) => Meaning;
 
 type Ask = (values: { readonly key: string; readonly value: string }, context: AskContext) => Promise<Reply>;
 interface AskContext extends Pick<OperationContext, "remainingMs">, Partial<Pick<OperationContext, "headers">> {
@@ -110,20 +118,29 @@ interface AskContext extends Pick<OperationContext, "remainingMs">, Partial<Pick
 }
 
 /** By HTTP's rules a POST and a PATCH may do more when they come again, unless the experiment says what they do. */
-function overHttp(operation: Operation, members: Members): Ask {
+function overHttp(operation: Operation, meaningOf: MeaningOf, members: Members): Ask {
   const makeRequest = compileRequest(operation);
-  const bearing = compileBearing(operation);
-  const { writes, deletes, reads, post, patch } = operation;
-  const once = (post ?? patch) !== undefined && (writes ?? deletes ?? reads) === undefined;
+  const { writes, deletes, reads, post, patch, resendAfter } = operation;
+  const pace = new Pace();
+  const isSuccess = (answer: Answer): boolean => !("code" in meaningOf(answer));
+  const isRepeatable = (post ?? patch) === undefined || (writes ?? deletes ?? reads ?? resendAfter) !== undefined;
+  const retries = {
+    once: !isRepeatable || resendAfter === "never",
+    ...(typeof resendAfter === "number" && { resendAfterMs: resendAfter }),
+    isNormallyQuick: () => pace.isQuick,
+    isSuccess,
+    bearing: compileBearing(meaningOf),
+  };
   return async (values, { headers, remainingMs, member: only }) => {
     const request = makeRequest(values);
-    const sent = { ...request, once, bearing, headers: { ...headers, ...request.headers } };
+    const sent = { ...request, ...retries, headers: { ...headers, ...request.headers } };
     if (only !== undefined) {
       const attempt = await members.askOnly(only, sent, remainingMs());
       return { attempt, endpoint: only, attempts: 1, lingering: false };
     }
-    const { attempt, member, attempts, lingering } = await members.ask(sent, remainingMs);
-    return { attempt, endpoint: member.endpoint.ordinal, attempts, lingering };
+    const { attempt, member, attempts, lingering, earlier, tookMs = 0 } = await members.ask(sent, remainingMs);
+    if (attempt.kind === "answer" && isSuccess(attempt)) pace.succeeded(tookMs);
+    return { attempt, endpoint: member.endpoint.ordinal, attempts, lingering, earlier };
   };
 }
 
@@ -145,12 +162,12 @@ function byCall(name: string, members: readonly CalledMember[], first: number): 
 class CompiledOperation {
   readonly described: Operation;
   readonly #ask: Ask;
-  readonly #meaningOf: ReturnType<typeof compileMeaning>;
+  readonly #meaningOf: MeaningOf;
 
-  constructor(operation: Operation, ask: Ask) {
+  constructor(operation: Operation, meaningOf: MeaningOf, ask: Ask) {
     this.described = operation;
     this.#ask = ask;
-    this.#meaningOf = compileMeaning(operation);
+    this.#meaningOf = meaningOf;
   }
 
   async carryOut(context: OperationContext, chosen: ChosenKey, value: string): Promise<Outcome> {
@@ -176,10 +193,21 @@ class CompiledOperation {
     throw new Error(`${outcome.code} at member ${member}`);
   }
 
-  #judge({ attempt, endpoint, attempts }: Reply): { readonly outcome: Outcome; readonly found?: string | null } {
-    const meaning = attempt.kind === "failure" ? attempt : this.#meaningOf(attempt);
-    return "code" in meaning
-      ? { outcome: { ok: false, code: meaning.code, endpoint, attempts } }
-      : { outcome: { ok: true, endpoint, attempts }, ...meaning };
+  #judge({ attempt, endpoint, attempts, earlier }: Reply): {
+    readonly outcome: Outcome;
+    readonly found?: string | null;
+  } {
+    const meaning =
+      attempt.kind === "failure" ? { code: attempt.code, problem: attempt.message ?? "" } : this.#meaningOf(attempt);
+    if (!("code" in meaning)) return { outcome: { ok: true, endpoint, attempts }, ...meaning };
+    const before = earlier && this.#meaningOf(earlier);
+    const message =
+      before === undefined || !("code" in before) || before.problem === meaning.problem
+        ? meaning.problem
+        : `${before.problem}; after resending: ${meaning.problem || meaning.code}`;
+    const answer = attempt.kind === "answer" ? attempt : earlier;
+    return {
+      outcome: { ok: false, code: meaning.code, message, ...(answer && { answer: answer.body }), endpoint, attempts },
+    };
   }
 }

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { messageOf } from "../../schema/errors.ts";
+import { stringifyExactJson } from "../../schema/exact-numbers.ts";
 import type { Endpoint } from "../../schema/run.ts";
 import type {
   CustomClient,
@@ -78,7 +79,8 @@ export class CalledMember {
     try {
       return await this.ask(name, values, signal, progress);
     } catch (error) {
-      return { kind: "failure", code: signal.aborted ? "timeout" : codeOf(error), sent: progress.sent };
+      const reason = signal.aborted ? { code: "timeout" } : { code: codeOf(error), message: messageOf(error) };
+      return { kind: "failure", ...reason, sent: progress.sent };
     }
   }
 
@@ -106,7 +108,7 @@ export class CalledMember {
     try {
       const found = await unlessAborted(answer(), signal);
       if (found === null) return { kind: "answer", status: 404, body: "" };
-      return { kind: "answer", status: 200, body: typeof found === "string" ? found : JSON.stringify(found ?? "") };
+      return { kind: "answer", status: 200, body: typeof found === "string" ? found : stringifyExactJson(found ?? "") };
     } catch (error) {
       // Whatever state it is in, the next call has a new one; others may have made that already.
       if (this.#client === connected) this.#client = undefined;

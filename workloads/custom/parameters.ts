@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { operationSchema, roleSchema } from "../../schema/systems/custom-requests.ts";
+import { plannedOperationSchema, roleSchema } from "../../schema/systems/custom-requests.ts";
 
 /** Parameters of a run that describe the network: `client` in schema/systems/custom.ts. */
 export const clientSchema = z.object({
-  operations: z.record(z.string(), operationSchema),
+  operations: z.record(z.string(), plannedOperationSchema),
   ports: z.record(z.string(), z.int()),
   ready: z.object({ get: z.string(), port: z.string().optional() }).optional(),
   role: roleSchema.optional(),

@@ -1,14 +1,8 @@
-import { messageOf } from "../../schema/errors.ts";
+import { digitsInBraces, rawNumber } from "../../schema/exact-numbers.ts";
 import { compileTemplate, type Template, type Variables } from "../../schema/expressions.ts";
 import type { Endpoint } from "../../schema/run.ts";
-import {
-  answerLanguage,
-  methodOf,
-  type Operation,
-  type Request,
-  requestLanguage,
-} from "../../schema/systems/custom-requests.ts";
-import { type Answer, jsonOf, type MemberRequest } from "../core/exchange.ts";
+import { methodOf, type Request, requestLanguage } from "../../schema/systems/custom-requests.ts";
+import type { MemberRequest } from "../core/exchange.ts";
 
 /** Makes the requests of an operation; what it sends is a matter of the variables alone. */
 export function compileRequest(request: Request): (variables: Variables) => MemberRequest {
@@ -49,7 +43,10 @@ function compileBody({ body, json, form }: Request, compile: (text: string) => T
 }
 
 function compileJson(value: unknown, compile: (text: string) => Template): (variables: Variables) => unknown {
-  if (typeof value === "string") return compile(value);
+  if (typeof value === "string") {
+    const digits = digitsInBraces(value);
+    return digits === undefined ? compile(value) : () => rawNumber(digits);
+  }
   if (typeof value !== "object" || value === null) return () => value;
   const parts = Object.entries(value).map(([key, inner]) => [key, compileJson(inner, compile)] as const);
   return Array.isArray(value)
@@ -64,65 +61,8 @@ export function atPort({ url }: Endpoint, port: number | undefined): string {
   return changed.href;
 }
 
-/** An answer as expressions see it; its JSON is parsed once, and only where one of them uses it. */
-export function variablesOf({ status, body }: Answer): Variables {
-  let parsed: { readonly json: unknown } | undefined;
-  return {
-    status: BigInt(status),
-    body,
-    get json() {
-      parsed ??= { json: jsonOf(body) ?? null };
-      return parsed.json;
-    },
-  };
-}
-
-/** An expression over the variables of an answer, which may have another form than it expects. */
-export type Reading<Value> = (answer: Variables) => Value;
-
-/**
- * Compiles an expression over answers.
- *
- * @returns a function that throws an Error when the answer is not as the expression expects
- */
-export function compileReading<Value extends string | boolean>(
-  text: string,
-  type: Value extends string ? "string" : "bool",
-): Reading<Value> {
-  const read = answerLanguage.compile(text, type);
-  return (answer) => {
-    let value: unknown;
-    try {
-      value = read(answer);
-    } catch (error) {
-      const [why] = messageOf(error).split("\n");
-      throw new Error(`${JSON.stringify(text)} cannot be found in the answer: ${why}`, { cause: error });
-    }
-    if (type === "bool" ? typeof value === "boolean" : typeof value === "string") return value as Value;
-    throw new Error(`${JSON.stringify(text)} gives ${JSON.stringify(value)}, not a ${type}`);
-  };
-}
-
-/** The value that an operation has read, null where there is none; or its failure, as a code and for people. */
-export type Meaning = { readonly found?: string | null } | { readonly code: string; readonly problem: string };
-
-/** Compiles what an operation says of its answers. */
-export function compileMeaning({ ok, absent, reads }: Operation): (answer: Answer) => Meaning {
-  const isOk = ok === undefined ? undefined : compileReading<boolean>(ok, "bool");
-  const isAbsent = absent === undefined ? undefined : compileReading<boolean>(absent, "bool");
-  const valueIn = reads === undefined ? undefined : compileReading<string>(reads, "string");
-  return (answer) => {
-    const { status } = answer;
-    const variables = variablesOf(answer);
-    try {
-      const isMissing = valueIn !== undefined && status === 404;
-      if (!(isOk?.(variables) ?? (status < 300 || isMissing))) {
-        return { code: `http_${status}`, problem: ok === undefined ? `status ${status}` : `${ok} is false` };
-      }
-      if (valueIn === undefined) return {};
-      return { found: (isAbsent?.(variables) ?? isMissing) ? null : valueIn(variables) };
-    } catch (error) {
-      return { code: "unexpected_answer", problem: messageOf(error) }; // `orrery doctor` shows it
-    }
-  };
-}
+/** Returns the parts of a request's headers that may be credentials: each whole value, and its last word, as in `Bearer <token>`. */
+export const secretHeaderValues = ({ headers }: Request): string[] =>
+  Object.entries(headers)
+    .filter(([name]) => !/^(accept|content-)/i.test(name))
+    .flatMap(([, value]) => [value, value.split(" ").at(-1) ?? ""]);

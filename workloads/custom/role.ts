@@ -2,16 +2,16 @@ import type { z } from "zod";
 import type { Endpoint, RunSpec } from "../../schema/run.ts";
 import type { Member } from "../core/connector.ts";
 import { type AskOnce, compileAskOnce } from "./ask.ts";
+import { compileCondition, compileId, variablesOf } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
-import { compileReading, variablesOf } from "./requests.ts";
 
 /** Enough for a member that works; those that hang are as good as gone. */
-const limitMs = 500;
+export const roleLimitMs = 500;
 
 /** The last answer of a member: its id, and the id of the leader or whether it leads itself. */
 interface View {
   readonly pod: string;
-  readonly id?: string;
+  readonly id?: string | null;
   readonly leader: string | boolean;
 }
 
@@ -64,8 +64,8 @@ function compileQuestion(client: Client): Question {
   const ask = compileAsk(client);
   const [id, leader] =
     question?.id === undefined
-      ? [undefined, question && compileReading<boolean>(question.leader, "bool")]
-      : [compileReading<string>(question.id, "string"), compileReading<string>(question.leader, "string")];
+      ? [undefined, question && compileCondition(question.leader)]
+      : [compileId(question.id), compileId(question.leader)];
   return async (endpoint) => {
     try {
       const answer = variablesOf(await ask(endpoint, { key: "", value: "" }));
@@ -83,5 +83,5 @@ function compileAsk(client: Client): AskOnce {
   const reads = Object.values(operations).find(({ reads }) => reads !== undefined);
   const asked =
     question ?? (reads?.call === undefined ? { get: ready?.get ?? "/", port: ready?.port, headers: {} } : reads);
-  return compileAskOnce(asked, client, limitMs);
+  return compileAskOnce(asked, client, roleLimitMs);
 }

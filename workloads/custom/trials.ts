@@ -3,8 +3,9 @@ import type { Operation, Request, RoleQuestion } from "../../schema/systems/cust
 import type { Trial } from "../core/connector.ts";
 import type { MemberRequest } from "../core/exchange.ts";
 import { compileBearing } from "./bearing.ts";
+import { compileCondition, compileId, compileMeaning, variablesOf } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
-import { compileMeaning, compileReading, compileRequest, variablesOf } from "./requests.ts";
+import { compileRequest } from "./requests.ts";
 
 /** The only key that trials write. */
 const values = { key: "orrery-doctor", value: "tried" };
@@ -21,16 +22,19 @@ export function trials(parameters: unknown): Trial[] {
     ...(role === undefined ? [] : trial("role", role, leaderIn(role))),
     ...Object.entries(operations)
       .toSorted(([, one], [, other]) => Number(other.writes === true) - Number(one.writes === true))
-      .flatMap(([name, operation]) => trial(name, operation, valueIn(operation), compileBearing(operation))),
+      .flatMap(([name, operation]) =>
+        trial(name, operation, valueIn(operation), compileBearing(compileMeaning(operation))),
+      ),
   ];
 }
 
-function leaderIn({ id, leader }: RoleQuestion): Trial["meaning"] {
+/** Describes the answer to the request for the role, and throws an Error if its expressions do not fit the answer. */
+export function leaderIn({ id, leader }: RoleQuestion): Trial["meaning"] {
   if (id === undefined) {
-    const leads = compileReading<boolean>(leader, "bool");
+    const leads = compileCondition(leader);
     return (answer) => (leads(variablesOf(answer)) ? "it leads" : "it does not lead");
   }
-  const [own, leading] = [id, leader].map((text) => compileReading<string>(text, "string"));
+  const [own, leading] = [id, leader].map(compileId);
   return (answer) => {
     const variables = variablesOf(answer);
     return `its id is ${own?.(variables)}, and the leader's ${leading?.(variables)}`;

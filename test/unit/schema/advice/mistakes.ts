@@ -80,6 +80,8 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { "network.env": { NAME: `\${HOME}` } }, { "network.env": { NAME: "$(HOME)" } }],
   ["custom", { "network.volume": { path: "data" } }],
   ["custom", { "network.ports": {} }],
+  ["custom", request({ resendAfter: "always" }), request({ resendAfter: "never" })],
+  ["custom", request({ ok: "bytes(body).json().ok" }), request({ ok: "body.json().ok" })],
   ["custom", request({ get: "kv" })],
   ["custom", { "network.operations": { Get: { get: "/" } } }, { "network.operations": { get: { get: "/" } } }],
   ["custom", { "network.operations": {} }],
