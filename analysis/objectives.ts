@@ -69,11 +69,12 @@ export const impliedLosses = (run: WholeRun): ObjectiveResult[] =>
       return { metric, kind: "count", max: 0, value, met: false, implied: true, reason };
     });
 
-function whyNoValue({ metric, promql, log }: Objective, run: WholeRun | null): string {
+function whyNoValue(objective: Objective, run: WholeRun | null): string {
+  const { metric, promql, log } = objective;
   if (run === null) {
     return "the results are not whole";
   }
-  if (promql !== undefined) return "it was infinite, or had no value";
+  if (promql !== undefined) return worstValue(objective, run) === undefined ? "it had no value" : "it was infinite";
   if (log !== undefined) return "no lines were kept";
   const why = whyNoRunValue(metric, run) ?? ownValue(metric, run);
   if (typeof why === "string") {

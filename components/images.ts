@@ -1,4 +1,5 @@
 import type { Experiment } from "../schema/experiment.ts";
+import { hasCollector } from "../schema/observe.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import { versionsOf } from "../schema/upgrades.ts";
 import { changesLinks, hitsByAgent } from "./workload/run-spec.ts";
@@ -7,7 +8,9 @@ import { changesLinks, hitsByAgent } from "./workload/run-spec.ts";
 export function hasPages(experiment: Experiment): boolean {
   const section: Readonly<Record<string, unknown>> = experiment.network;
   const { pages } = systemOf(experiment.network);
-  return experiment.observe.ingress !== undefined || pages.some(({ setting }) => section[setting] !== undefined);
+  const { ingress, prometheus, traces } = experiment.observe;
+  const isObserved = prometheus || traces !== undefined;
+  return (ingress !== undefined && isObserved) || pages.some(({ setting }) => section[setting] !== undefined);
 }
 
 /**
@@ -17,14 +20,13 @@ export function hasPages(experiment: Experiment): boolean {
  */
 export function imagesOf(experiment: Experiment, pulls: boolean): string[] {
   const { observe } = experiment;
-  const observing = observe.prometheus || observe.traces !== undefined;
   return [
     ...new Set(versionsOf(experiment).flatMap((network) => systemOf(network).images(network, pulls))),
     "shell",
     "driver",
     ...(changesLinks(experiment) || hitsByAgent(experiment) ? ["fault-agent"] : []),
     ...(observe.prometheus ? ["prometheus"] : []),
-    ...(observing ? ["otel-collector"] : []),
+    ...(hasCollector(observe) ? ["otel-collector"] : []),
     ...(observe.traces === undefined ? [] : ["jaeger"]),
     ...(observe.grafana ? ["grafana"] : []),
   ];

@@ -19,11 +19,11 @@ import { ChaosMeshLinks, withProbes } from "./workload/chaos-mesh.ts";
 import { Conductor, conductorSelector, driverSelector } from "./workload/conductor.ts";
 import { LinkAgents } from "./workload/link-agents.ts";
 import {
-  awaitsExpression,
   changesLinks,
   changesNodes,
   hasFault,
   hitsByAgent,
+  requiredExpressions,
   upgradesMembers,
 } from "./workload/run-spec.ts";
 import { WorkloadRun } from "./workload/workload-run.ts";
@@ -93,9 +93,10 @@ export class Simulation extends pulumi.ComponentResource {
     new k8s.core.v1.ConfigMap(`${name}-${dataRecordName}`, { metadata, data }, inside);
 
     const { observe } = experiment;
+    const isAwaited = requiredExpressions(experiment).length > 0;
     const watching = new Observability(
       "observability",
-      { experiment: experiment.name, observe, isAwaited: awaitsExpression(experiment), namespace, target },
+      { experiment: experiment.name, observe, isAwaited, namespace, target },
       { parent: this }, // not all of it is in the namespace
     );
     const { telemetry } = watching;

@@ -7,6 +7,7 @@ import { type Finding, found, orLess, orMore, toProblem } from "./fixes.ts";
 import { linkProblems, memberProblems } from "./link-problems.ts";
 import { logProblems, logWarnings } from "./log-problems.ts";
 import { objectiveProblems, objectiveWarnings } from "./objective-problems.ts";
+import { traitsOf } from "./promql.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
 
 /** Problems of a well-formed experiment that no single field shows. */
@@ -190,6 +191,25 @@ const observeProblems = ({ observe }: Experiment, system: AnySystem): Finding[] 
     ),
   );
 
+/** Only a warning, because the Prometheus of a newer distribution may run the expression. */
+function newerSyntaxWarnings({ objectives, faults, observe }: Experiment): Finding[] {
+  const expressions = [
+    ...objectives.map(({ promql }, index) => [`objectives[${index}].promql`, promql]),
+    ...faults.map(({ when }, index) => [
+      `faults[${index}].at.promql`,
+      when && "promql" in when ? when.promql : undefined,
+    ]),
+    ...Object.values(observe.charts ?? {}).map((promql) => ["observe.charts", promql]),
+  ];
+  return expressions.flatMap(([path = "", promql]) =>
+    (promql === undefined ? [] : traitsOf(promql).newerSyntax).map((syntax) => ({
+      path,
+      rule: `Prometheus 2.42, which most clusters run for Orrery, does not support ${syntax}.`,
+      fix: "Write the expression without it.",
+    })),
+  );
+}
+
 /** Settings that are allowed but probably not meant. */
 export function experimentWarnings(experiment: Experiment): readonly Problem[] {
   const { network, workload } = experiment;
@@ -198,5 +218,6 @@ export function experimentWarnings(experiment: Experiment): readonly Problem[] {
     ...system.warnings(network, workload),
     ...objectiveWarnings(experiment, system),
     ...logWarnings(experiment),
+    ...newerSyntaxWarnings(experiment),
   ].map(toProblem);
 }

@@ -11,10 +11,10 @@ import type { Assumed } from "./keramik/convert.ts";
 import { missingNetwork } from "./keramik/missing-network.ts";
 import { readKeramik } from "./keramik/read.ts";
 import { isKeramik, resourcesIn } from "./keramik/resources.ts";
-import { expressionsOf } from "./observe.ts";
+import { expressionsOf, readsCollector } from "./observe.ts";
 import { parseYaml, requireShallow } from "./parse-yaml.ts";
 import { type Locate, placed } from "./positions.ts";
-import { type SystemName, systemNames } from "./systems/index.ts";
+import { builtInSystems, type SystemName, systemNames } from "./systems/index.ts";
 import { readTextFile } from "./text-file.ts";
 import { withTexts } from "./texts-as-written.ts";
 import { decodeText } from "./yaml-text.ts";
@@ -249,11 +249,18 @@ function resolveExperiment(
   return { experiment, warnings: [...rounded, ...experimentWarnings(experiment)].map(place) };
 }
 
-/** Whoever asks Prometheus something gets it. */
-const withPrometheus = (experiment: Experiment): Experiment =>
-  expressionsOf(experiment).length === 0
-    ? experiment
-    : ({ ...experiment, observe: { ...experiment.observe, prometheus: true } } as Experiment);
+/** Adds Prometheus to an experiment with expressions, and the collector only if one of them may need it. */
+function withPrometheus(experiment: Experiment): Experiment {
+  const { observe, network } = experiment;
+  const expressions = expressionsOf(experiment);
+  if (expressions.length === 0 || observe.prometheus) return experiment;
+  // The members of a system from a package may send metrics of any name to the collector.
+  const isUnused = builtInSystems.includes(network.system) && !expressions.some(readsCollector);
+  return {
+    ...experiment,
+    observe: { ...(isUnused && { collector: false }), ...observe, prometheus: true },
+  } as Experiment;
+}
 
 function systemIn(written: object, place: (problem: Problem) => Problem): SystemName {
   const network: unknown = "network" in written ? written.network : undefined;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { promqlSchema } from "./promql.ts";
+import { promqlSchema, traitsOf } from "./promql.ts";
 import { replicationSchema } from "./replication.ts";
 import { durationSchema, sizeSchema } from "./units.ts";
 
@@ -21,6 +21,10 @@ export const observeSchema = z
       .boolean()
       .default(false)
       .meta({ description: "Scrape network, conductor, collector and containers with Prometheus." }),
+    collector: z.boolean().optional().meta({
+      description:
+        "Deploy the OpenTelemetry collector, which passes the drivers' metrics to Prometheus. By default it comes with `prometheus: true` and with expressions on these metrics. Traces and `goose` always use it.",
+    }),
     charts: z
       .record(z.string().min(1).max(100), promqlSchema)
       .optional()
@@ -80,3 +84,20 @@ export const expressionsOf = ({ objectives, faults, observe }: Asking): string[]
     ...Object.values(observe.charts ?? {}),
   ]),
 ];
+
+/** True if the OpenTelemetry collector is deployed. */
+export const hasCollector = ({ prometheus, collector = true, goose, traces }: Observe): boolean =>
+  traces !== undefined || (prometheus && (collector || goose));
+
+/** The metrics that drivers send to the collector, and the collector's own. */
+const collectedMetrics = /^(orrery_operation_|db_client_|nodejs_eventloop_delay_|goose_|otelcol_|target_info$)/;
+
+/** True if an expression may read a metric that reaches Prometheus through the collector, or the state of its targets. */
+export const readsCollector = (expression: string): boolean =>
+  traitsOf(expression).selectors.some(
+    ({ name, targetMatchers }) =>
+      name === undefined ||
+      collectedMetrics.test(name) ||
+      /collector|telemetry|orrery-driver/.test(targetMatchers.join()) ||
+      (/^(up$|scrape_)/.test(name) && targetMatchers.length === 0),
+  );

@@ -9,11 +9,16 @@ const withoutValue: Readonly<Record<string, string>> = {
   StringLiteral: "a text",
 };
 
-/** The reason why Prometheus would refuse an expression, as far as its grammar tells; undefined where it does not. */
-function problemIn(expression: string): string | undefined {
+function parse(expression: string) {
   // Loaded when it is needed: few experiments have such expressions.
   const { parser } = createRequire(import.meta.url)("@prometheus-io/lezer-promql") as typeof Grammar;
-  const tree = parser.parse(expression);
+  // The grammar is that of Prometheus 3, which has no holt_winters. A function name of the same length keeps all positions.
+  return parser.parse(expression.replaceAll(/\bholt_winters(?=\s*\()/g, "day_of_month"));
+}
+
+/** Returns the syntax error of an expression, if any. The server checks types and function names before the load starts. */
+function problemIn(expression: string): string | undefined {
+  const tree = parse(expression);
   let wrongAt: number | undefined;
   tree.iterate({
     enter: ({ type, from }) => {
@@ -38,3 +43,73 @@ export const promqlSchema = z
     const problem = problemIn(text);
     if (problem !== undefined) context.addIssue({ code: "custom", message: `no expression of Prometheus: ${problem}` });
   });
+
+/** A series selector in an expression, such as `requests_total{code="500"}`. */
+export interface Selector {
+  readonly text: string;
+  /** The metric name; undefined if only label matchers select the series. */
+  readonly name: string | undefined;
+  /** The matchers that choose scrape targets, such as `pod="kv-0"`. */
+  readonly targetMatchers: readonly string[];
+}
+
+/** The properties of an expression that decide how its missing and late values are treated. */
+export interface ExpressionTraits {
+  readonly selectors: readonly Selector[];
+  /** It computes over a time range, as `rate` does. */
+  readonly hasRange: boolean;
+  /** It drops series on purpose, as `x > 0` does, so an empty result is a normal one. */
+  readonly filters: boolean;
+  /** It defines what an absent metric means, as `x or vector(0)` does. */
+  readonly handlesAbsence: boolean;
+  /** It only adds up counters or their rates: more events raise it, and stopping the load cannot. */
+  readonly countsEvents: boolean;
+  /** The functions and syntax in it that Prometheus 2.42 does not have. */
+  readonly newerSyntax: readonly string[];
+}
+
+// These patterns match node names of the grammar.
+const filtering = /^(Eql|Neq|Gtr|Gte|Lss|Lte|And|Unless)$/;
+const aboutAbsence = /^(Or|Unless|Count|Absent|AbsentOverTime|PresentOverTime)$/;
+const counting = /^(Sum|Max|Avg|Rate|Irate|Increase|MaxOverTime|Vector|Add|Or)$/;
+const newer =
+  /^(Limit(K|Ratio)|Histogram(Avg|Std.*|Quantiles)|(Mad|First|TsOf.*)OverTime|SortByLabel.*|DoubleExp.*|Info|Start(Fn|Timestamp)|EndFn|Range|Step|Anchored|Smoothed|FillModifier|Trim.*|QuotedLabelName)$/;
+
+export function traitsOf(expression: string): ExpressionTraits {
+  const textOf = ({ from, to }: { from: number; to: number }) => expression.slice(from, to);
+  const selectors = new Map<string, Selector>();
+  const operations: string[] = [];
+  const newerSyntax = new Set<string>();
+  let hasRange = false;
+  parse(expression).iterate({
+    enter: ({ node, name }) => {
+      if (newer.test(name)) newerSyntax.add(textOf(node));
+      if (name === "MatrixSelector" || name === "SubqueryExpr") hasRange = true;
+      if (name === "FunctionIdentifier" || name === "AggregateOp") operations.push(node.firstChild?.name ?? name);
+      if (name === "UnaryExpr") operations.push(name);
+      if (name === "BinaryExpr") {
+        operations.push(node.getChild("BoolModifier")?.name ?? node.firstChild?.nextSibling?.name ?? name);
+      }
+      if (name !== "VectorSelector") return;
+      const identifier = node.getChild("Identifier");
+      const matchers = node.getChild("LabelMatchers")?.getChildren("UnquotedLabelMatcher").map(textOf) ?? [];
+      selectors.set(textOf(node), {
+        text: textOf(node),
+        name: identifier === null ? undefined : textOf(identifier),
+        targetMatchers: matchers.filter((matcher) => /^(pod|job|instance)\b/.test(matcher)),
+      });
+    },
+  });
+  const all = [...selectors.values()];
+  return {
+    selectors: all,
+    hasRange,
+    filters: operations.some((name) => filtering.test(name)),
+    handlesAbsence: operations.some((name) => aboutAbsence.test(name)),
+    countsEvents:
+      all.length > 0 &&
+      all.every(({ name }) => name?.endsWith("_total")) &&
+      operations.every((name) => counting.test(name)),
+    newerSyntax: [...newerSyntax],
+  };
+}

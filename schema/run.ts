@@ -195,8 +195,10 @@ export const runSpecSchema = z.strictObject({
   /** Lines that members write are kept, up to so many bytes; absent where they are not. */
   logs: z.strictObject({ limitBytes: z.int().positive() }).optional(),
   conductorUrl: z.url(),
-  /** There where faults wait for an expression of Prometheus. */
+  /** Present if objectives or faults have PromQL expressions. */
   prometheusUrl: z.url().optional(),
+  /** These expressions; the conductor checks them against Prometheus before the load. Absent in older specs. */
+  expressions: z.array(z.string()).optional(),
   /** Absent: nothing is sent, and none of the code for it is loaded. */
   telemetry: telemetry.optional(),
 });

@@ -111,7 +111,14 @@ export const reasons = {
     title: "Did Prometheus have values for the expressions that are judged?",
     names:
       "See which names the members' metrics have, with `orrery open prometheus`. A range such as [30s] needs two samples, one every 5 s.",
-    members: "See whether each member answers on network.metrics, and with status 200.",
+    absent:
+      "If the metric is absent by design, give the expression a default, such as `sum(failed_total) or vector(0)`.",
+    undefined:
+      "If NaN is expected, as for a quantile without observations, filter it out: `(<expression>) >= 0`. Otherwise use a longer range.",
+    late: "If the metric or its rate only exists after some load, lengthen workload.phases.warmup.",
+    newCounter: "Judge the counter itself instead of its rate, or have the program export it as 0 from the start.",
+    edge: "Make the phase or stage 5 s longer, so that the change is inside it, and run again.",
+    members: "Check that each member answers on network.metrics with status 200 within 4 s, also under load.",
     prometheus: "See what the pod of Prometheus logged, then run again.",
   },
   "log-lines": {

@@ -133,7 +133,7 @@ export const sqlTables: Readonly<Record<string, SqlTable>> = {
       column("name", "VARCHAR", "name of the series; of an objective or a chart it is the expression"),
       column("labels", "VARCHAR", "its labels as JSON"),
       column("pod", "VARCHAR", "the label pod; null without one"),
-      column("at_us", "BIGINT", "when it was evaluated"),
+      column("at_us", "BIGINT", "time of the latest scrape behind it; in older results, when it was evaluated"),
       column("value", "DOUBLE", "the value"),
     ],
   },

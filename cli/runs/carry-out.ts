@@ -176,10 +176,12 @@ async function collectAndJudge(
   const folder = join(request.results, loaded.experiment.name, run);
   const patience = patienceOf(request);
   const environment = await askAgain(() => describeEnvironment(kubeconfig, namespace, request.target), patience);
+  // A run can be collected long after its end.
+  const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
   const observed = await observedFiles(
     askThrough(kubeconfig, namespace),
     loaded.experiment,
-    { run, window: { fromMs: completed.startAtMs ?? completed.nowMs, toMs: completed.nowMs } },
+    { run, window: { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs } },
     console.warn,
   );
   const described = { "environment.json": `${JSON.stringify(environment, null, 2)}\n` };

@@ -2,30 +2,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { z } from "zod";
 import { ports } from "../../components/observability/names.ts";
-import { membersRead, usageSeries } from "../../components/observability/queries.ts";
 import { messageOf, RunFailure } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import { expressionsOf } from "../../schema/observe.ts";
-import {
-  evaluationMs,
-  type MetricsFile,
-  metricsFileSchema,
-  metricsVersion,
-  type Span,
-  type TracesFile,
-  tracesFileSchema,
-  tracesKept,
-  tracesVersion,
-} from "../../schema/observed.ts";
-import { systemOf } from "../../schema/systems/index.ts";
+import { type Span, type TracesFile, tracesFileSchema, tracesKept, tracesVersion } from "../../schema/observed.ts";
 import { askProxied } from "../cluster/cluster-client.ts";
-
-/** One run as those that watched it know it. */
-interface ObservedRun {
-  readonly run: string;
-  /** From its start to now, milliseconds since 1970 on the cluster's clock. */
-  readonly window: { readonly fromMs: number; readonly toMs: number };
-}
+import { collectMetrics, type ObservedRun } from "./metrics.ts";
 
 /** Asks a part something and answers with what it says. */
 export type Ask = (part: "prometheus" | "jaeger", path: string) => Promise<unknown>;
@@ -55,20 +36,19 @@ export async function observedFiles(
   warn: (text: string) => void,
   pauseMs = 1_500,
 ): Promise<Record<string, string>> {
-  const { observe, network } = experiment;
+  const { observe } = experiment;
   const files: Record<string, string> = {};
-  const keep = async (file: string, make: () => Promise<unknown>) => {
+  const keep = async (file: string, make: () => Promise<unknown>, indent = 1) => {
     try {
-      files[file] = `${JSON.stringify(await make(), null, 1)}\n`;
+      files[file] = `${JSON.stringify(await make(), null, indent)}\n`;
     } catch (error) {
       warn(`${file} is not kept: ${messageOf(error)}`);
     }
   };
   if (observe.traces !== undefined) await keep("traces.json", () => tracesOf(ask, run, pauseMs));
   if (observe.prometheus) {
-    const expressions = expressionsOf(experiment).map((query) => ({ name: query, query, isExpression: true }));
-    const series = [...usageSeries, ...systemOf(network).series, membersRead(network.system), ...expressions];
-    await keep("metrics.json", () => metricsOf(ask, series, run, warn));
+    const query = (path: string) => ask("prometheus", path);
+    await keep("metrics.json", () => collectMetrics(query, experiment, run, warn, pauseMs / 3), 0);
   }
   return files;
 }
@@ -143,62 +123,3 @@ function spansOf({ spans, processes }: JaegerTrace): Span[] {
 
 const isPlain = (value: unknown): value is string | number | boolean =>
   typeof value === "string" || typeof value === "number" || typeof value === "boolean";
-
-/** Prometheus's answer to a range query; its documentation, "Range vectors". */
-const rangeAnswer = z.object({
-  data: z.object({
-    result: z.array(
-      z.object({ metric: z.record(z.string(), z.string()), values: z.array(z.tuple([z.number(), z.string()])) }),
-    ),
-  }),
-});
-
-/** A question to Prometheus, and the name of what it answers. */
-interface Question {
-  readonly name: string;
-  readonly query: string;
-  /** Infinite values count. */
-  readonly isExpression?: boolean;
-}
-
-/** One series that cannot be had does not take the others along; where none can be had, there is no file. */
-async function metricsOf(
-  ask: Ask,
-  wanted: readonly Question[],
-  run: ObservedRun,
-  warn: (text: string) => void,
-): Promise<MetricsFile> {
-  const answers = await Promise.allSettled(wanted.map((one) => pointsOf(ask, one, run)));
-  const series = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
-  const failures = answers.flatMap((answer, index) =>
-    answer.status === "rejected" ? [{ name: wanted[index]?.name, reason: answer.reason as unknown }] : [],
-  );
-  if (series.length === 0) throw failures[0]?.reason;
-  for (const { name, reason } of failures) warn(`metrics.json lacks ${name}: ${messageOf(reason)}`);
-  return metricsFileSchema.parse({ schema: metricsVersion, run: run.run, stepMs: evaluationMs, series: series.flat() });
-}
-
-async function pointsOf(
-  ask: Ask,
-  { name, query, isExpression }: Question,
-  { window }: ObservedRun,
-): Promise<MetricsFile["series"]> {
-  const range = new URLSearchParams({
-    query,
-    start: String(window.fromMs / 1000),
-    end: String(window.toMs / 1000),
-    step: String(evaluationMs / 1000),
-  });
-  const { result } = rangeAnswer.parse(await ask("prometheus", `api/v1/query_range?${range}`)).data;
-  return result.map(({ metric, values }) => ({
-    name,
-    labels: metric,
-    points: values.flatMap(([seconds, value]): MetricsFile["series"][number]["points"] =>
-      Number.isFinite(Number(value))
-        ? [[seconds * 1000, Number(value)]]
-        : isExpression && (value === "+Inf" || value === "-Inf")
-          ? [[seconds * 1000, value]]
-          : [],
-    ),
-  }));
-}

@@ -10,9 +10,6 @@ import { prometheusConfig } from "./prometheus-config.ts";
 
 const mebibyte = 2 ** 20;
 
-/** True when anything watches a run; the collector exists then. */
-export const isObserved = (observe: Observe): boolean => observe.prometheus || observe.traces !== undefined;
-
 /** Volumes of the parts that keep what they saw. */
 export const observedVolumes = ({ prometheus, traces, storage }: Observe): SizedVolume[] =>
   [...(prometheus ? ["prometheus"] : []), ...(traces === undefined ? [] : ["jaeger"])].map((set) => ({

@@ -1,12 +1,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { hasCollector } from "../../schema/observe.ts";
 import { notAwaited } from "../kubernetes/await.ts";
 import { labelsOf } from "../kubernetes/labels.ts";
 import { allow, type PodTraffic, pods, tcp } from "../kubernetes/network-policy.ts";
 import type { NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import type { TelemetryHandle } from "../telemetry.ts";
 import { collector, ports, type ScrapeJob } from "./names.ts";
-import { isObserved, planCollector, planGrafana, planJaeger, planPrometheus } from "./observability-plan.ts";
+import { planCollector, planGrafana, planJaeger, planPrometheus } from "./observability-plan.ts";
 import { createPart, type ObservabilityArgs, partSelector, type Scope } from "./part.ts";
 
 /**
@@ -25,7 +26,7 @@ import { createPart, type ObservabilityArgs, partSelector, type Scope } from "./
  * ```
  */
 export class Observability extends pulumi.ComponentResource {
-  /** Receiver of telemetry; absent when nothing watches. */
+  /** Receiver of telemetry; absent without a collector. */
   readonly telemetry: TelemetryHandle | undefined;
   readonly #scope: Scope;
   readonly #ready: pulumi.Resource[] = [];
@@ -35,8 +36,8 @@ export class Observability extends pulumi.ComponentResource {
     const { observe } = args;
     this.#scope = { ...args, name, parent: this };
     if (observe.traces !== undefined) this.#ready.push(createPart(this.#scope, planJaeger(this.#scope)));
-    if (isObserved(observe)) this.#ready.push(createPart(this.#scope, planCollector(this.#scope)));
-    this.telemetry = isObserved(observe) ? telemetryOf(args) : undefined;
+    if (hasCollector(observe)) this.#ready.push(createPart(this.#scope, planCollector(this.#scope)));
+    this.telemetry = hasCollector(observe) ? telemetryOf(args) : undefined;
     createIngress(this.#scope);
     this.registerOutputs({ endpoint: this.telemetry?.endpoint });
   }
@@ -53,7 +54,7 @@ export class Observability extends pulumi.ComponentResource {
     const jobs: ScrapeJob[] = [
       ...network.scrapeTargets.map((target, index) => ({ ...target, name: jobName(network.system, index) })),
       { ...conductor.scrapeTarget, name: "conductor" },
-      ...ownJobs(experiment),
+      ...(hasCollector(observe) ? ownJobs(experiment) : []),
     ];
     for (const job of jobs) letRead(this.#scope, job);
     const rights = createAccount(this.#scope, conductor);
@@ -108,7 +109,7 @@ function letRead({ name, experiment, namespace, parent }: Scope, job: ScrapeJob)
   );
 }
 
-/** Lets the conductor ask Prometheus, for faults that wait for an expression. */
+/** Lets the conductor query Prometheus, for the expressions of objectives and faults. */
 function letAsk({ name, experiment, namespace, parent }: Scope, conductor: Conductor): void {
   const selector = partSelector(experiment, "prometheus");
   conductor.allow("to-prometheus", [{ to: [pods(selector)], ports: tcp(ports.prometheus) }]);

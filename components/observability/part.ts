@@ -24,7 +24,7 @@ export interface ObservabilityArgs {
   /** Experiment it watches; its name is the instance label. */
   readonly experiment: string;
   readonly observe: Observe;
-  /** Faults wait for what Prometheus says, so the conductor asks it. @default false */
+  /** The conductor queries Prometheus, for the expressions of objectives and faults. @default false */
   readonly isAwaited?: boolean;
   readonly namespace: NamespaceHandle;
   readonly target: ClusterTarget;

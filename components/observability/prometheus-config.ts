@@ -1,11 +1,11 @@
 import { stringify } from "yaml";
-import { evaluationMs } from "../../schema/observed.ts";
+import { evaluationMs, scrapeTimeoutMs } from "../../schema/observed.ts";
 import type { ScrapeJob } from "./names.ts";
 
 const tokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 /**
- * The configuration of Prometheus: one job for each kind of pod it reads, and two for the kubelets.
+ * The configuration of Prometheus: one job for each kind of pod it reads, and three for the kubelets.
  *
  * Pods are found through the cluster's DNS, nodes through the conductor: Debian's Prometheus has no discovery through
  * the API server, and this way Prometheus need not be allowed to read pods.
@@ -16,8 +16,12 @@ const tokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 export function prometheusConfig(namespace: string, jobs: readonly ScrapeJob[], nodes: string): string {
   return stringify(
     {
-      global: { scrape_interval: `${evaluationMs / 1000}s`, scrape_timeout: `${(0.8 * evaluationMs) / 1000}s` },
-      scrape_configs: [...jobs.map((job) => podJob(namespace, job)), containersJob(namespace, nodes), nodesJob(nodes)],
+      global: { scrape_interval: `${evaluationMs / 1000}s`, scrape_timeout: `${scrapeTimeoutMs / 1000}s` },
+      scrape_configs: [
+        ...jobs.map((job) => podJob(namespace, job)),
+        ...containerJobs(namespace, nodes),
+        nodesJob(nodes),
+      ],
     },
     { lineWidth: 0, aliasDuplicateObjects: false },
   );
@@ -40,16 +44,28 @@ function podJob(namespace: string, { name, service, portName, path, honorLabels 
   };
 }
 
-/** Every container of the namespace, and the node as a whole (`id="/"`), from the cAdvisor in each kubelet. */
-function containersJob(namespace: string, nodes: string) {
-  return {
-    job_name: "containers",
-    metrics_path: "/metrics/cadvisor",
-    ...kubelets(nodes),
-    metric_relabel_configs: [
-      { source_labels: ["namespace", "id"], separator: ";", regex: `${namespace};.*|;/`, action: "keep" },
-    ],
-  };
+const memoryGauges = "container_memory_(.*_bytes|rss|cache|swap|mapped_file)";
+
+/**
+ * Every container of the namespace, and the node as a whole (`id="/"`), from the cAdvisor in each kubelet.
+ *
+ * cAdvisor timestamps its samples. Rates need these timestamps, but Prometheus never marks such series stale, so the memory
+ * of a killed container would be added to that of its replacement for five minutes. A second job therefore reads the memory
+ * gauges without the timestamps, and stores them under the name of the first.
+ */
+function containerJobs(namespace: string, nodes: string) {
+  const cadvisor = { metrics_path: "/metrics/cadvisor", ...kubelets(nodes) };
+  const ours = { source_labels: ["namespace", "id"], separator: ";", regex: `${namespace};.*|;/`, action: "keep" };
+  const memory = { source_labels: ["__name__"], regex: memoryGauges };
+  return [
+    { job_name: "containers", ...cadvisor, metric_relabel_configs: [ours, { ...memory, action: "drop" }] },
+    {
+      job_name: "container-memory",
+      ...cadvisor,
+      honor_timestamps: false,
+      metric_relabel_configs: [ours, { ...memory, action: "keep" }, { target_label: "job", replacement: "containers" }],
+    },
+  ];
 }
 
 /** CPU and memory of each node, as the kubelet counts them. */
@@ -67,5 +83,6 @@ const kubelets = (nodes: string) => ({
   scheme: "https",
   authorization: { credentials_file: tokenFile },
   tls_config: { insecure_skip_verify: true },
-  http_sd_configs: [{ url: nodes, refresh_interval: "30s" }],
+  // The first request fails if the conductor starts after Prometheus, and no container has metrics until the next one.
+  http_sd_configs: [{ url: nodes, refresh_interval: "5s" }],
 });

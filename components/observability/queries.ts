@@ -1,10 +1,10 @@
-import { membersRead as membersReadName } from "../../schema/observed.ts";
+import { memberJobs, membersRead as membersReadName } from "../../schema/observed.ts";
 import type { Series } from "../../schema/systems/system.ts";
 
 /** True for each pod of a network whose own metrics could be read; the jobs are named after the system. */
 export const membersRead = (system: string) => ({
   name: membersReadName,
-  query: `max by (pod) (up{job=~"${system}(-[0-9]+)?"})`,
+  query: `max by (pod) (up{job=~"${memberJobs(system)}"})`,
 });
 
 const containers = 'container!="",container!="POD"';

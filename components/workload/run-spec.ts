@@ -7,6 +7,7 @@ import { shapeOf } from "../../schema/link-faults.ts";
 import { planProfile } from "../../schema/link-profiles.ts";
 import { keepsLogs, logLimitBytes } from "../../schema/log-lines.ts";
 import type { Resizable } from "../../schema/members.ts";
+import { expressionsOf } from "../../schema/observe.ts";
 import {
   type Endpoint,
   type PlannedChange,
@@ -42,6 +43,7 @@ export function planRun(experiment: Experiment, run: string, place: RunPlace): R
   const { workload, actions } = experiment;
   const faults = experiment.faults.flatMap(occurrences);
   const { replication } = experiment.observe;
+  const expressions = requiredExpressions(experiment);
   return {
     schema: runSpecVersion,
     run,
@@ -73,7 +75,7 @@ export function planRun(experiment: Experiment, run: string, place: RunPlace): R
     ...(place.memberAgents && { memberAgents: place.memberAgents }),
     ...(keepsLogs(experiment) && { logs: { limitBytes: logLimitBytes } }),
     conductorUrl: place.conductorUrl,
-    ...(awaitsExpression(experiment) && { prometheusUrl: prometheusUrl(place.namespace) }),
+    ...(expressions.length > 0 && { prometheusUrl: prometheusUrl(place.namespace), expressions }),
     ...(place.telemetry === undefined
       ? {}
       : { telemetry: { ...place.telemetry, gooseMetrics: experiment.observe.goose } }),
@@ -143,9 +145,8 @@ export const upgradesMembers = ({ actions }: Experiment): boolean =>
 /** True for experiments with faults for which these agents change the nodes. */
 export const changesNodes = (experiment: Experiment): boolean => hasFault(experiment, ...nodeFaultKinds);
 
-/** True for experiments with faults that wait for an expression of Prometheus: the conductor asks it then. */
-export const awaitsExpression = ({ faults }: Experiment): boolean =>
-  faults.some(({ when }) => when !== undefined && "promql" in when);
+/** The expressions of objectives and faults, for which the conductor queries Prometheus. */
+export const requiredExpressions = (experiment: Experiment): string[] => expressionsOf({ ...experiment, observe: {} });
 
 function profileOf({ network: { links } }: Experiment, { endpoints }: RunPlace) {
   return links === undefined

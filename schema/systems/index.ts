@@ -15,6 +15,8 @@ export const systems = { ceramic, custom, dht, kv, mesh, quorum } as const;
 
 export type SystemName = keyof typeof systems;
 export const systemNames = (): SystemName[] => Object.keys(systems) as SystemName[];
+/** The systems that come with Orrery. */
+export const builtInSystems: readonly SystemName[] = systemNames();
 
 /** The system of a first experiment: the quickest to deploy. */
 export const firstSystem: SystemName = "kv";

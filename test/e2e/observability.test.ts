@@ -81,13 +81,13 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
     expectVerdict(run, "pass");
   });
 
-  test("every target is up: the three members, conductor, collector twice, and the kubelet twice", async () => {
+  test("every target is up: the three members, conductor, collector twice, and the kubelet three times", async () => {
     await expect
       .poll(async () => (await series("up == 1")).map(({ metric }) => metric.job).sort(), {
         timeout: 120_000,
         interval: 5_000,
       })
-      .toEqual(["collector", "conductor", "containers", "kv", "kv", "kv", "nodes", "telemetry"]);
+      .toEqual(["collector", "conductor", "container-memory", "containers", "kv", "kv", "kv", "nodes", "telemetry"]);
     expect((await series('up{job="kv"}')).map(({ metric }) => metric.pod).sort()).toEqual(["kv-0", "kv-1", "kv-2"]);
   });
 

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import type { LogLine } from "../../schema/log-lines.ts";
 import { lineMatcher } from "../../schema/log-text.ts";
 import { withTimeLimit } from "../../schema/patterns.ts";
 import type { PlannedFault, Progress } from "../../schema/run.ts";
+import { instantValues } from "./prometheus.ts";
 
 type AwaitedEvent = NonNullable<PlannedFault["when"]>;
 
@@ -21,7 +21,6 @@ type Look = () => Promise<string | undefined>;
 
 /** Pauses between two looks; Prometheus has new values every few seconds only. */
 const pausesMs = { inside: 20, prometheus: 1_000 };
-const answerLimitMs = 5_000;
 /** Matching blocks the conductor, so a pattern gets this much time for this many lines. */
 const matching = { limitMs: 2_000, lines: 200 };
 
@@ -100,7 +99,7 @@ export class EventWatch {
 
   async #expression({ promql, above }: Extract<AwaitedEvent, { promql: unknown }>): Promise<string | undefined> {
     try {
-      const values = await valuesOf(`${this.#sources.prometheusUrl}/api/v1/query`, promql);
+      const values = await instantValues(this.#sources.prometheusUrl, promql);
       if (values.some((value) => value > above)) return undefined;
       const found = values.length === 0 ? "had no value" : `was ${Math.max(...values)}`;
       return `it waited for more than ${above}, and ${promql} ${found}`;
@@ -108,23 +107,4 @@ export class EventWatch {
       return `it waited for ${promql}, and Prometheus could not be asked: ${messageOf(error)}`;
     }
   }
-}
-
-const sample = z.tuple([z.number(), z.string()]);
-/** Prometheus's answer to an instant query; its documentation, "Expression query result formats". */
-const instantAnswer = z.object({
-  data: z.discriminatedUnion("resultType", [
-    z.object({ resultType: z.literal("vector"), result: z.array(z.object({ value: sample })) }),
-    z.object({ resultType: z.literal("scalar"), result: sample }),
-  ]),
-});
-
-async function valuesOf(url: string, promql: string): Promise<number[]> {
-  const response = await fetch(`${url}?${new URLSearchParams({ query: promql })}`, {
-    signal: AbortSignal.timeout(answerLimitMs),
-  });
-  if (!response.ok) throw new Error(`it answered ${response.status}: ${(await response.text()).slice(0, 300)}`);
-  const { data } = instantAnswer.parse(await response.json());
-  const samples = data.resultType === "scalar" ? [data.result] : data.result.map(({ value }) => value);
-  return samples.map(([, value]) => (value === "+Inf" ? Number.POSITIVE_INFINITY : Number(value)));
 }

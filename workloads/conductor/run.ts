@@ -6,6 +6,7 @@ import { type Progress, type RunSpec, type RunStatus, runSpecSchema } from "../.
 import { barrierLimitMs } from "../../schema/time-limits.ts";
 import { EventWatch } from "./event-watch.ts";
 import { followMembers } from "./member-logs.ts";
+import { checkPrometheus } from "./prometheus.ts";
 import { Refused } from "./refused.ts";
 import { closesAtMs, lengthMs } from "./run-times.ts";
 import { prepareFaults, type RunDependencies, ScheduledFaults } from "./scheduled-faults.ts";
@@ -81,7 +82,7 @@ export class Run {
     this.#notice(index);
     const startAtMs = await Promise.race([started, sleep(limitMs)]);
     if (startAtMs === undefined && this.complete) {
-      throw new Refused(410, `run ${this.spec.run} was given up: not every worker came`);
+      throw new Refused(410, `run ${this.spec.run} was given up: ${this.#problem ?? "not every worker came"}`);
     }
     return startAtMs;
   }
@@ -194,6 +195,11 @@ export class Run {
 
   /** Begins when the members are ready for what they are to be given. */
   async #start(): Promise<void> {
+    const refusal = await checkPrometheus(this.spec, this.#over.signal);
+    if (refusal !== undefined) {
+      this.fail(refusal);
+      return await this.stop();
+    }
     await prepareFaults(this.spec, this.#dependencies);
     const leadMs = this.spec.linkAgents === undefined ? startLeadMs : startLeadWithLinksMs;
     const startAtMs = Math.ceil(this.#dependencies.now() + leadMs);

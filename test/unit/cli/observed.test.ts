@@ -86,7 +86,7 @@ describe("traces.json", () => {
 
 test("metrics.json has numbers only, and a name for each series", async () => {
   const ask: Ask = async (_part, path) =>
-    path.includes("container_cpu_usage")
+    path.includes("container_cpu_usage") && !path.includes("timestamp")
       ? {
           data: {
             result: [
@@ -157,6 +157,7 @@ test("the expressions of objectives and charts are asked, and may be infinite", 
   const [judged, drawn] = ["max(a_over_b)", "sum(b)"];
   const ask: Ask = async (_, path) => {
     const query = new URL(path, "http://prometheus").searchParams.get("query") ?? "";
+    if (path.includes("/label/")) return { data: [] };
     const values = [
       [1000, "NaN"],
       [1005, "+Inf"],
@@ -172,7 +173,7 @@ test("the expressions of objectives and charts are asked, and may be infinite", 
     faults,
     observe: { ...observe, traces: undefined, charts: { B: drawn, "B again": drawn } },
   };
-  const files = await observedFiles(ask, watched, run, expect.unreachable);
+  const files = await observedFiles(ask, watched, run, expect.unreachable, 1);
   const { series } = metricsFileSchema.parse(JSON.parse(files["metrics.json"] ?? ""));
   const last = [1_010_000, 1];
   expect(series).toEqual([

@@ -67,6 +67,7 @@ describe("what is deployed", () => {
 
   test.each([
     [{ prometheus: true }, ["otel-collector", "prometheus"]],
+    [{ prometheus: true, collector: false }, ["prometheus"]],
     [{ traces: { sample: 1 } }, ["jaeger", "otel-collector"]],
     [{ prometheus: true, grafana: true }, ["grafana", "otel-collector", "prometheus"]],
   ])("%j is %j", async (observe, names) => {
@@ -142,8 +143,40 @@ test("Prometheus reads every target a network names, the conductor, the collecto
     ["collector", "_metrics._tcp.otel-collector.orrery-kv-observed.svc.cluster.local"],
     ["telemetry", "_sent._tcp.otel-collector.orrery-kv-observed.svc.cluster.local"],
     ["containers", "http://conductor.orrery-kv-observed.svc.cluster.local:8070/v1/nodes"],
+    ["container-memory", "http://conductor.orrery-kv-observed.svc.cluster.local:8070/v1/nodes"],
     ["nodes", "http://conductor.orrery-kv-observed.svc.cluster.local:8070/v1/nodes"],
   ]);
+});
+
+test("memory gauges are read without cAdvisor's timestamps, so that those of a killed container become stale", () => {
+  const { scrape_configs: jobs } = parse(dataOf("prometheus")["prometheus.yml"] ?? "") as {
+    scrape_configs: {
+      metrics_path: string;
+      honor_timestamps?: boolean;
+      metric_relabel_configs: Record<string, string>[];
+    }[];
+  };
+  const timestampsOf = (metric: string) =>
+    jobs
+      .filter(({ metrics_path }) => metrics_path === "/metrics/cadvisor")
+      .filter(
+        ({ metric_relabel_configs: [, rule] }) =>
+          new RegExp(`^(${rule?.regex})$`).test(metric) === (rule?.action === "keep"),
+      )
+      .map(({ honor_timestamps = true }) => honor_timestamps);
+  expect(timestampsOf("container_memory_working_set_bytes")).toEqual([false]);
+  expect(timestampsOf("container_cpu_usage_seconds_total")).toEqual([true]);
+});
+
+test("removing the collector leaves the volume claims of members and Prometheus unchanged", async () => {
+  const claimsOf = async (collector: boolean) =>
+    (await sampleGraph(observing({ prometheus: true, collector }))).flatMap(({ urn, inputs }) => {
+      const claims = (inputs.spec as { volumeClaimTemplates?: unknown[] } | undefined)?.volumeClaimTemplates ?? [];
+      return claims.map((claim) => [urn, claim]);
+    });
+  const before = await claimsOf(true);
+  expect(before).toHaveLength(2);
+  expect(await claimsOf(false)).toEqual(before);
 });
 
 test("drivers and members are told where to send and how much", async () => {

@@ -1,0 +1,139 @@
+import { faultTraits } from "../../schema/faults.ts";
+import { type Evaluation, evaluationMs, scrapeTimeoutMs } from "../../schema/observed.ts";
+import type { Stretch } from "../../schema/schedule.ts";
+import type { MeasuredRun } from "../measured-run.ts";
+import { endOfRun, isBetween } from "./expressions.ts";
+import { podChanges } from "./pod-changes.ts";
+
+type Input = Evaluation["inputs"][number];
+type Member = Input["members"][number];
+
+/** A time in which a member was down because of the experiment, or because its program crashed. */
+export interface Downtime extends Stretch {
+  readonly pod: string;
+  /** Target discovery lags, so Prometheus may drop the member until this time, even after it has scraped it again. */
+  readonly rediscoveredMs: number;
+}
+
+/** After a member is ready again, DNS, target discovery and the scrape schedule can each delay its next scrape by 5 s. */
+const rediscoveryMs = 20_000;
+/** Kubelets refresh their statistics every 10 to 30 s. */
+const otherTargetsIntervalMs = 30_000;
+
+/** Lists the downtimes of all members. One lasts until the member is scraped again, but at most {@link rediscoveryMs} too long. */
+export function downtimes(run: MeasuredRun, { inputs }: Evaluation): Downtime[] {
+  const { spec, conductor } = run;
+  const never = Number.POSITIVE_INFINITY;
+  const faults = conductor.faults.flatMap(({ kind, actedAtMs, members }) =>
+    actedAtMs === null || !faultTraits[kind].isAway
+      ? []
+      : members.map(({ pod, goneAtMs, readyAtMs }, index) => {
+          // An upgrade replaces one member after the other.
+          const fromMs = kind === "upgrade" ? (members[index - 1]?.readyAtMs ?? actedAtMs) : actedAtMs;
+          return { pod, fromMs: Math.min(fromMs, goneAtMs ?? never), toMs: readyAtMs ?? never };
+        }),
+  );
+  // A crash is judged by the objective on restarts.
+  const crashes = podChanges(run).flatMap(({ pod, atMs, by }) =>
+    by === "others" ? [] : { pod, fromMs: atMs, toMs: atMs },
+  );
+  const scraped = inputs.flatMap(({ members }) => members);
+  return [...faults, ...crashes, ...(spec.members === undefined ? [] : timesOutsideNetwork(run, spec.members))].map(
+    ({ pod, fromMs, toMs }) => {
+      const nextMs = scraped.find((member) => member.pod === pod)?.scrapes.find((atMs) => atMs > toMs) ?? never;
+      const rediscoveredMs = toMs + rediscoveryMs;
+      return { pod, fromMs, toMs: Math.min(nextMs, rediscoveredMs), rediscoveredMs };
+    },
+  );
+}
+
+/** The times before a member joined and after it left. Added members are removed again when the run ends. */
+function timesOutsideNetwork(run: MeasuredRun, initial: number) {
+  return run.spec.endpoints.flatMap(({ pod, ordinal }) => {
+    const times: (Stretch & { pod: string })[] = [];
+    let leftMs = ordinal < initial ? undefined : 0;
+    for (const { kind, actedAtMs, replicas = 0, members } of run.conductor.faults) {
+      const member = kind === "reconfigure" ? members.find((one) => one.pod === pod) : undefined;
+      if (member === undefined || actedAtMs === null) continue;
+      if (ordinal >= replicas) leftMs ??= actedAtMs;
+      else if (leftMs !== undefined && member.readyAtMs !== null) {
+        times.push({ pod, fromMs: leftMs, toMs: member.readyAtMs });
+        leftMs = undefined;
+      }
+    }
+    if (ordinal >= initial) leftMs ??= endOfRun(run);
+    return leftMs === undefined ? times : [...times, { pod, fromMs: leftMs, toMs: Number.POSITIVE_INFINITY }];
+  });
+}
+
+/** Returns the times in a window at which a periodic sample was due and is missing from `times`, which is in ascending order. */
+function missed(times: readonly number[], { fromMs, toMs }: Stretch, intervalMs: number): number[] {
+  const due: number[] = [];
+  const [firstMs = fromMs + intervalMs] = times;
+  if (times.length === 0) due.push(fromMs);
+  for (let atMs = firstMs - intervalMs; times.length > 0 && atMs >= fromMs; atMs -= intervalMs) due.unshift(atMs);
+  for (const [index, lastMs] of (times.length === 0 ? [fromMs] : times).entries()) {
+    const untilMs = Math.min(toMs, (times[index + 1] ?? Number.POSITIVE_INFINITY) - intervalMs / 2);
+    for (let atMs = lastMs + intervalMs; atMs < untilMs; atMs += intervalMs) due.push(atMs);
+  }
+  return due.filter((atMs) => atMs >= fromMs && atMs < toMs);
+}
+
+/** True if a pod, or any member when `pod` is undefined, was down at some point of a time span. */
+export const wasDown = (down: readonly Downtime[], pod: string | undefined, { fromMs, toMs }: Stretch): boolean =>
+  down.some((one) => (pod === undefined || one.pod === pod) && one.fromMs <= toMs && one.toMs >= fromMs);
+
+/** The scrapes of a member that failed or did not happen although it was up, including the first one after the window. */
+export function missedScrapes(member: Member, window: Stretch, down: readonly Downtime[]): number[] {
+  const { pod, scrapes, failures, samples } = member;
+  // A failed scrape has a sample of `up`, so an expression on `up` lacks nothing.
+  const isOfUp = failures.length > 0 && samples.includes(failures[0] ?? 0);
+  const due = { fromMs: window.fromMs, toMs: window.toMs + evaluationMs };
+  return missed(isOfUp ? samples : scrapes, due, evaluationMs).filter((atMs) => {
+    const wasTried = failures.some((failedMs) => Math.abs(failedMs - atMs) < evaluationMs / 2);
+    const isRediscovered = down.some((one) => one.pod === pod && one.fromMs <= atMs && atMs <= one.rediscoveredMs);
+    return !wasDown(down, pod, { fromMs: atMs, toMs: atMs + scrapeTimeoutMs }) && (wasTried || !isRediscovered);
+  });
+}
+
+/** The gaps in the samples of other targets: for each member's pod, and for all other pods and nodes together. */
+export function missedSamples({ others }: Input, window: Stretch, down: readonly Downtime[], run: MeasuredRun) {
+  const pods = new Set(run.spec.endpoints.map(({ pod }) => pod));
+  return [...Map.groupBy(others, ({ pod }) => (pods.has(pod) ? pod : undefined))].map(([pod, sources]) => {
+    const times = sources.flatMap(({ samples }) => samples).sort((left, right) => left - right);
+    const missing = missed(times, window, otherTargetsIntervalMs).filter(
+      (atMs) => pod === undefined || !wasDown(down, pod, { fromMs: atMs - otherTargetsIntervalMs, toMs: atMs }),
+    );
+    return { pod, missing };
+  });
+}
+
+/** How a metric came and went in the successful scrapes of one member. */
+export interface Presence {
+  /** Scrapes in the window without a number for the metric. */
+  readonly absent: number[];
+  /** Those at which it disappeared, without a restart. */
+  readonly stops: number[];
+  /** Scrapes in the window at which it appeared. */
+  readonly starts: number[];
+}
+
+export function presenceOf({ pod, scrapes, samples }: Member, window: Stretch, down: readonly Downtime[]): Presence {
+  const presence: Presence = { absent: [], stops: [], starts: [] };
+  let next = 0;
+  let before: { atMs: number; isPresent: boolean } | undefined;
+  for (const atMs of scrapes) {
+    // A program may set the timestamps of its samples itself. A sample that is older than its scrape is stale.
+    while ((samples[next] ?? atMs) < atMs - evaluationMs / 2) next += 1;
+    const isPresent = (samples[next] ?? Number.POSITIVE_INFINITY) <= atMs + evaluationMs / 2;
+    if (isBetween(window, atMs)) {
+      if (!isPresent) presence.absent.push(atMs);
+      if (isPresent && before?.isPresent === false) presence.starts.push(atMs);
+      if (!isPresent && before?.isPresent && !wasDown(down, pod, { fromMs: before.atMs + 1, toMs: atMs })) {
+        presence.stops.push(atMs);
+      }
+    }
+    before = { atMs, isPresent };
+  }
+  return presence;
+}

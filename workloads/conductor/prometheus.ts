@@ -1,0 +1,77 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { z } from "zod";
+import { log } from "../../nodes/shared/log.ts";
+import { messageOf } from "../../schema/errors.ts";
+import { memberJobs } from "../../schema/observed.ts";
+import type { RunSpec } from "../../schema/run.ts";
+
+const answerLimitMs = 5_000;
+/** A new Prometheus needs up to 10 s to discover a target, and up to 5 s more to scrape it. */
+const firstScrapeLimitMs = 20_000;
+const pollMs = 250;
+const kubeletsScraped = 'count(min by (job) (up{job=~"containers|container-memory|nodes"}) == 1) == 3';
+
+const sample = z.tuple([z.number(), z.string()]);
+/** Prometheus's answer to an instant query; its documentation, "Expression query result formats". */
+const instantAnswer = z.object({
+  data: z.discriminatedUnion("resultType", [
+    z.object({ resultType: z.literal("vector"), result: z.array(z.object({ value: sample })) }),
+    z.object({ resultType: z.literal("scalar"), result: sample }),
+  ]),
+});
+
+const get = (url: string | undefined, path: string, parameters: Record<string, string>) =>
+  fetch(`${url}/api/v1/${path}?${new URLSearchParams(parameters)}`, { signal: AbortSignal.timeout(answerLimitMs) });
+
+/** Returns the current values of an expression. */
+export async function instantValues(url: string | undefined, query: string): Promise<number[]> {
+  const response = await get(url, "query", { query });
+  if (!response.ok) throw new Error(`it answered ${response.status}: ${(await response.text()).slice(0, 300)}`);
+  const { data } = instantAnswer.parse(await response.json());
+  const samples = data.resultType === "scalar" ? [data.result] : data.result.map(({ value }) => value);
+  return samples.map(([, value]) => Number(value.replace("Inf", "Infinity")));
+}
+
+/**
+ * Checks before the load that the deployed Prometheus accepts the run's expressions, and waits until it has scraped every
+ * member. Only the server can decide the former, because its version depends on where its image comes from. If the wait
+ * times out, the run starts, and the analysis reports the scrapes that are missing.
+ *
+ * @returns the reason to refuse the run, if any
+ */
+export async function checkPrometheus(
+  spec: Pick<RunSpec, "run" | "system" | "endpoints" | "members" | "prometheusUrl" | "expressions">,
+  over: AbortSignal,
+  limitMs = firstScrapeLimitMs,
+): Promise<string | undefined> {
+  const { run, system, endpoints, members = endpoints.length, prometheusUrl: url, expressions } = spec;
+  if (expressions === undefined) return undefined;
+  const scraped = `max by (pod) (up{job=~"${memberJobs(system)}"}) == 1`;
+  const readsKubelets = expressions.some((expression) => /\b(container|node)_/.test(expression));
+  const timeout = AbortSignal.timeout(limitMs);
+  let problem = "";
+  while (!timeout.aborted && !over.aborted) {
+    try {
+      const refusals = await Promise.all(expressions.map((expression) => refusalOf(url, expression)));
+      if (refusals.some(Boolean)) return refusals.filter(Boolean).join(" ");
+      const { length } = await instantValues(url, scraped);
+      const lacksKubelets = readsKubelets && (await instantValues(url, kubeletsScraped)).length === 0;
+      if (length >= members && !lacksKubelets) return undefined;
+      problem = `it has scraped ${length} of ${members} members${lacksKubelets ? ", and not the kubelets" : ""}`;
+    } catch (error) {
+      problem = messageOf(error);
+    }
+    await sleep(pollMs);
+  }
+  log("warn", "the load starts although Prometheus is not ready", { run, problem });
+  return undefined;
+}
+
+/** A range query also rejects results of the wrong type, and one over the year 1970 reads no data. */
+async function refusalOf(url: string | undefined, query: string): Promise<string | undefined> {
+  const response = await get(url, "query_range", { query, start: "0", end: "0", step: "1" });
+  const body = await response.text();
+  if (response.status !== 400) return undefined;
+  const { error } = z.object({ error: z.string() }).parse(JSON.parse(body));
+  return `Prometheus cannot evaluate ${query}: ${error}. No load was sent; correct the expression and run again.`;
+}
