@@ -95,7 +95,7 @@ function disturbance(fault: Fault, { started, phases }: Summary): string {
       ? `${plural(links.length, "link")} ${links.length === 1 ? "was" : "were"}`
       : members.length !== 1 || first === undefined
         ? `${plural(members.length, role)} were`
-        : `${first.role === "leader" || first.pod === leaderBefore ? "the leader" : `${first.role} ${first.pod}`} was`;
+        : `${first.role === "leader" || first.pod === leaderBefore ? "the leader" : memberText(first)} was`;
   const measuredFromMs = started === null || phases === null ? plannedAtMs : Date.parse(started) + phases.warmup_ms;
   const what =
     image !== undefined
@@ -117,6 +117,10 @@ function disturbance(fault: Fault, { started, phases }: Summary): string {
       return deed;
   }
 }
+
+/** Names a member with its role, unless the role says nothing. */
+const memberText = ({ role, pod }: Fault["members"][number]): string =>
+  role === "member" || role === "unknown" ? pod : `${role} ${pod}`;
 
 /** Describes a recovery. "Answered again" is used only if the network did not answer for most of that time. */
 function recovery({ failover_ms, meanwhile }: Fault): string {

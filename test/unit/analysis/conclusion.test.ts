@@ -58,6 +58,8 @@ describe("a fault", () => {
     );
     const peers = fault.members.map((member) => ({ ...member, role: "peer" }));
     expect(told({ kind: "slow", members: peers, leaderBefore: null })).toContain("peer kv-0 was slowed down");
+    const unknown = fault.members.map((member) => ({ ...member, role: "unknown" }));
+    expect(told({ members: unknown, leaderBefore: null })).toMatch(/^kv-0 was killed/);
   });
 });
 
