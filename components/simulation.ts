@@ -17,11 +17,11 @@ import { Observability } from "./observability/observability.ts";
 import { createNetwork, createOutside, programsOf, securityOf, storedData } from "./systems.ts";
 import { ChaosMeshLinks, withProbes } from "./workload/chaos-mesh.ts";
 import { Conductor, conductorSelector, driverSelector } from "./workload/conductor.ts";
-import { LinkAgents } from "./workload/link-agents.ts";
+import { FaultAgents } from "./workload/fault-agents.ts";
 import {
   changesLinks,
   changesNodes,
-  hasFault,
+  faultsNeed,
   hitsByAgent,
   requiredExpressions,
   upgradesMembers,
@@ -81,7 +81,7 @@ export class Simulation extends pulumi.ComponentResource {
       place,
       {
         level: securityOf(experiment),
-        labels: { ...labels, ...(hasFault(experiment, "power") && { [ownFileSystem]: "true" }) },
+        labels: { ...labels, ...(faultsNeed(experiment, "own-file-system") && { [ownFileSystem]: "true" }) },
       },
       { parent: this, dependsOn: [...outside] },
     );
@@ -118,7 +118,7 @@ export class Simulation extends pulumi.ComponentResource {
         members,
         rootSecret,
         keepsLogs: keepsLogs(experiment),
-        wipes: hasFault(experiment, "wipe"),
+        wipes: faultsNeed(experiment, "volume-deletion"),
         upgrades: upgradesMembers(experiment),
       },
       inside,
@@ -129,7 +129,7 @@ export class Simulation extends pulumi.ComponentResource {
       : undefined;
     const agents =
       hitsByAgent(experiment) || (changesLinks(experiment) && !isMeasuredInside)
-        ? new LinkAgents(
+        ? new FaultAgents(
             isMeasuredInside ? "fault-agents" : "link-agents",
             {
               experiment: experiment.name,

@@ -3,6 +3,7 @@ import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
 import { meetingProblems } from "./fault-meetings.ts";
 import { occurrences } from "./fault-times.ts";
+import { faultTraits } from "./faults.ts";
 import { type Finding, found, orLess, orMore, toProblem } from "./fixes.ts";
 import { linkProblems, memberProblems } from "./link-problems.ts";
 import { logProblems, logWarnings } from "./log-problems.ts";
@@ -21,8 +22,6 @@ export function crossFieldProblems(experiment: Experiment): Problem[] {
     ...faults.flatMap((fault, index) => [
       ...timeProblems(occurrences(fault).at(-1) ?? fault, `faults[${index}]`, workload.phases),
       ...eventProblems(fault, index, system, workload),
-      ...pauseProblems(fault, `faults[${index}].for`),
-      ...idleProblems(fault, `faults[${index}]`),
       ...clockProblems(fault, experiment, `faults[${index}]`),
       ...targetProblems(experiment, system, index),
     ]),
@@ -101,31 +100,6 @@ function eventProblems(
   );
 }
 
-const shortestPauseMs = 2_000;
-
-function pauseProblems(fault: Fault, path: string): Finding[] {
-  if (fault.kind !== "pause" || fault.for >= shortestPauseMs) return [];
-  const rule = `a pause of ${fault.for} ms cannot be told from a slow answer, so it could not be proved.`;
-  return [{ path, rule, fix: { [path]: orMore(`${shortestPauseMs / 1000}s`) } }];
-}
-
-/** A change of a clock that is below this could not be proved. */
-const leastAheadMs = 10;
-
-/** Refuses faults that would change nothing. */
-function idleProblems(fault: Fault, place: string): Finding[] {
-  if (fault.kind === "clock") {
-    const { offset = 0, drift = 0 } = fault;
-    const mostMs = Math.max(Math.abs(offset), Math.abs(offset + drift * fault.for));
-    const rule = `the clocks would never be ${leastAheadMs} ms off, which is the least that can be proved.`;
-    return found(mostMs < leastAheadMs && { path: place, rule, fix: { [`${place}.offset`]: "-5m" } });
-  }
-  const { kind } = fault;
-  const isIdle = kind === "disk" && fault.sync === undefined && fault.writes === undefined && !fault.hangs;
-  const fix = [{ [`${place}.sync`]: "fails" }, { [`${place}.writes`]: "full" }, { [`${place}.hangs`]: true }];
-  return found(isIdle && { path: place, rule: "it says nothing of what the disks are to do.", fix });
-}
-
 /** Refuses wrong clocks where members tell by them when a write reached them. */
 function clockProblems({ kind }: Fault, { observe }: Experiment, path: string): Finding[] {
   const rule = "members tell by their own clocks when a write reached them, which observe.replication relies on.";
@@ -160,16 +134,8 @@ function targetProblems(experiment: Experiment, system: AnySystem, index: number
   const place = `faults[${index}]`;
   const network = membersOf(experiment, system);
   if ("links" in fault) return linkProblems(fault.links, network, `${place}.links`);
-  const problems = memberProblems(fault.target, network, `${place}.target`);
-  const cpuLimit = system.cpuLimit(experiment.network);
-  if (fault.kind !== "slow" || fault.cpu < cpuLimit) return problems;
-  const path = `${place}.cpu`;
-  const isUnlimited = cpuLimit === 0;
-  const rule = isUnlimited
-    ? "the members have no CPU limit that could be lowered."
-    : `the members may use ${cpuLimit} cores at most, so they would not be slowed.`;
-  const fix = isUnlimited ? [{ [place]: null }, "give the members a limit"] : { [path]: orLess(`${cpuLimit * 500}m`) };
-  return [...problems, { path, rule, fix }];
+  const own = faultTraits[fault.kind].problems?.(fault, place, { cpuLimit: system.cpuLimit(experiment.network) });
+  return [...memberProblems(fault.target, network, `${place}.target`), ...(own ?? [])];
 }
 
 const observeProblems = ({ observe }: Experiment, system: AnySystem): Finding[] =>

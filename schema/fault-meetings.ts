@@ -11,23 +11,23 @@ interface Fault {
   readonly target: WrittenTarget;
 }
 
-/** Faults on links meet others without harm. */
+/** Link faults may overlap other faults. */
 interface LinkFault {
   readonly links: unknown;
 }
 
-/** A member takes at least so long to be as it was: a killed pod needs two seconds to end, a kubelet as much for a limit. */
+/** Minimum recovery time: a killed pod takes two seconds to terminate, and the kubelet as long to restore a limit. */
 const recoveryMs = 2_000;
 
 const endOf = (fault: Pick<Fault, "at" | "for">): number => fault.at + (fault.for ?? 0) + recoveryMs;
 
-/** Tells if two faults last at one moment. */
+/** True if two faults overlap in time. */
 export const overlap = (one: Pick<Fault, "at" | "for">, other: Pick<Fault, "at" | "for">): boolean =>
   one.at < endOf(other) && other.at < endOf(one);
 
 /**
- * Refuses faults that have to meet on one member: each undoes what the other did, so that neither can be proved. Faults
- * that have a choice of members avoid each other.
+ * Rejects faults that must overlap on one member: each would undo the other, so neither could be verified. Faults that
+ * can choose among members avoid each other.
  */
 export function meetingProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
   const faults = written.flatMap((fault, position) =>
@@ -51,7 +51,7 @@ export function meetingProblems(written: readonly (Fault | LinkFault)[], members
     const rule =
       same === undefined
         ? `${hit} members would be hit at the same time, and there are ${members}.`
-        : `the same member is hit by faults[${same.position}] (${same.kind}) then, or not yet back from it.`;
+        : `the same member is hit by faults[${same.position}] (${same.kind}) at that time, or is still recovering from it.`;
     const other = same === undefined ? "hit fewer" : "hit another member";
     const path = `faults[${fault.position}].at`;
     return [{ path, rule, fix: [{ [path]: orMore(`${until}ms`) }, other] }];

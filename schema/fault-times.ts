@@ -4,14 +4,14 @@ import { promqlSchema } from "./promql.ts";
 import { durationSchema } from "./units.ts";
 
 const by = durationSchema({ max: "24h" }).meta({
-  description: "The latest time for that; where it has not happened by then, the run is invalid.",
+  description: "Deadline for the event. The run is invalid if the event has not occurred by then.",
   examples: ["20s"],
 });
 
 /** Events that a fault may wait for. */
 const events = [
   z.strictObject({
-    log: logPattern.meta({ description: "It starts when a member writes such a line.", examples: ["snapshot"] }),
+    log: logPattern.meta({ description: "Start when a member logs a matching line.", examples: ["snapshot"] }),
     by,
   }),
   z.strictObject({
@@ -19,15 +19,15 @@ const events = [
       .int()
       .min(1)
       .max(1_000_000_000)
-      .meta({ description: "Or when so many writes have succeeded; drivers tell every second.", examples: [500] }),
+      .meta({ description: "Start after this many successful writes, counted every second.", examples: [500] }),
     by,
   }),
   z.strictObject({
     promql: promqlSchema.meta({
-      description: "Or when an expression of Prometheus has a higher value than this.",
+      description: "Start when this PromQL expression exceeds `above`.",
       examples: ["max(raft_log_entries)"],
     }),
-    above: z.number().meta({ description: "The value.", examples: [1000] }),
+    above: z.number().meta({ description: "Threshold for `promql`.", examples: [1000] }),
     by,
   }),
 ] as const;
@@ -45,17 +45,17 @@ export const timing = {
   repeat: z
     .strictObject({
       every: durationSchema({ min: "1s", max: "24h" }).meta({
-        description: "From one start to the next.",
+        description: "Interval between starts.",
         examples: ["20s"],
       }),
       times: z
         .int()
         .min(2)
         .max(1_000)
-        .meta({ description: "How often it happens in all.", examples: [3] }),
+        .meta({ description: "Total number of occurrences.", examples: [3] }),
     })
     .optional()
-    .meta({ description: "Has the fault happen more than once; members are chosen anew each time." }),
+    .meta({ description: "Repeat the fault. Members are chosen again each time." }),
 };
 
 type Written = z.output<typeof timing.at>;

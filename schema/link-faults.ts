@@ -1,4 +1,6 @@
 import { z } from "zod";
+import { type FaultDefinition, faultDuration, type ValuesOf } from "./fault-definition.ts";
+import { timing } from "./fault-times.ts";
 import { type LinkShape, linkPatterns, plainLink } from "./links.ts";
 import { bitRateSchema, durationSchema } from "./units.ts";
 
@@ -12,7 +14,7 @@ const endSchema = (roles: Roles) =>
     z.strictObject({
       role: z.enum(roles).meta({ description: "Role held when the fault starts.", examples: [roles[0]] }),
       count: z.int().min(1).max(9_999).optional().meta({
-        description: "Number of them, chosen by the experiment's seed; all when absent.",
+        description: "Number of members with this role, chosen by the experiment's seed; all by default.",
         unit: "members",
       }),
     }),
@@ -28,7 +30,7 @@ const endSchema = (roles: Roles) =>
     z.literal("others").meta({ description: "All members that are not at the other end." }),
   ]);
 
-/** The links a fault is on, as written. */
+/** The links that a fault affects, as written. */
 const linksSchema = (roles: Roles) => {
   const end = endSchema(roles);
   return z
@@ -36,12 +38,12 @@ const linksSchema = (roles: Roles) => {
       [
         z.enum(linkPatterns).meta({
           description:
-            "all: every link. halves: those between two halves of the members. bridge: the same, with one member that reaches both. ring: all but those of each member with the two beside it.",
+            "all: every link. halves: the links between two halves of the members. bridge: like halves, but one member reaches both. ring: all links except those between adjacent members.",
         }),
-        z.strictObject({ isolate: end.meta({ description: "Links of these members with all others." }) }),
+        z.strictObject({ isolate: end.meta({ description: "Links between these members and all others." }) }),
         z.strictObject({ between: z.tuple([end, end]).meta({ description: "Links between two groups, both ways." }) }),
         z.strictObject({
-          from: end.meta({ description: "Senders; the way back is left alone." }),
+          from: end.meta({ description: "Senders. The reverse direction is not affected." }),
           to: end.meta({ description: "Receivers." }),
         }),
       ],
@@ -51,105 +53,101 @@ const linksSchema = (roles: Roles) => {
     )
     .default("all")
     .meta({
-      description: "Links that it is on, between members of the network.",
+      description: "The links between members that the fault affects.",
       examples: [{ isolate: { role: roles[0] } }],
     });
 };
 
-const lasting = durationSchema({ min: "1s", max: "24h" }).meta({
-  description: "How long.",
-  examples: ["10s"],
-});
-
 const shareOf = (what: string) => share.meta({ description: `Share of the packets that ${what}.`, examples: [0.05] });
 
-/** The fields that each kind of link fault has of its own. */
-const ownFields = {
-  delay: {
-    delay: durationSchema({ min: "1ms", max: "10s" }).meta({
-      description: "Added to each packet, one way; a round trip takes twice that where links go both ways.",
-      examples: ["50ms"],
-    }),
-    jitter: durationSchema({ max: "5s" })
-      .prefault("0ms")
-      .meta({ description: "The delay of a packet is up to this much shorter or longer." }),
-    inOrder: z
-      .boolean()
-      .default(false)
-      .meta({ description: "Jitter changes slowly, so that no packet overtakes another." }),
-  },
-  loss: { share: shareOf("get lost") },
-  duplicate: { share: shareOf("come twice") },
-  reorder: {
-    share: shareOf("come late"),
-    by: durationSchema({ min: "1ms", max: "5s" })
-      .prefault("20ms")
-      .meta({ description: "How late these packets come." }),
-  },
-  bandwidth: {
-    rate: bitRateSchema({ min: "64kbit/s", max: "200Mbit/s" }).meta({
-      description: "What each link carries at most, one way.",
-      examples: ["10Mbit/s"],
-    }),
-  },
-  partition: {},
-} as const;
+interface LinkFaultDefinition<Fields extends z.core.$ZodShape> extends FaultDefinition<Fields> {
+  /** The change to each affected link. The run specification and the evidence store this shape. */
+  shape(fields: ValuesOf<Fields>): Partial<LinkShape>;
+}
 
-export type LinkFaultKind = keyof typeof ownFields;
-export const linkFaultKinds = Object.keys(ownFields) as [LinkFaultKind, ...LinkFaultKind[]];
+const define = <Fields extends z.core.$ZodShape>(
+  definition: Omit<LinkFaultDefinition<Fields>, "state" | "back">,
+): LinkFaultDefinition<Fields> => ({ ...definition, state: definition.done, back: "restored" });
 
-const descriptions: Readonly<Record<LinkFaultKind, string>> = {
-  delay: "Delay packets between members.",
-  loss: "Lose packets between members.",
-  duplicate: "Deliver packets between members twice.",
-  reorder: "Hold some packets between members back, so that later ones overtake them.",
-  bandwidth: "Bound the bandwidth between members.",
-  partition: "Cut links between members.",
+/** Every fault that targets the links between members. */
+export const linkFaults = {
+  delay: define({
+    description: "Delay packets between members.",
+    fields: {
+      delay: durationSchema({ min: "1ms", max: "10s" }).meta({
+        description: "One-way delay of each packet. A fault on both directions adds twice this delay to a round trip.",
+        examples: ["50ms"],
+      }),
+      jitter: durationSchema({ max: "5s" })
+        .prefault("0ms")
+        .meta({ description: "The delay of a packet is up to this much shorter or longer." }),
+      inOrder: z
+        .boolean()
+        .default(false)
+        .meta({ description: "Vary the delay slowly, so that packets stay in order." }),
+    },
+    shape: ({ delay, jitter, inOrder }) => ({ delayMs: delay, jitterMs: jitter, inOrder }),
+    ...{ done: "delayed", canLoseData: false, search: { rank: 1 } },
+  }),
+  loss: define({
+    description: "Drop packets between members.",
+    fields: { share: shareOf("are dropped") },
+    shape: ({ share: loss }) => ({ loss }),
+    ...{ done: "set to drop packets", canLoseData: false, search: { rank: 1 } },
+  }),
+  duplicate: define({
+    description: "Duplicate packets between members.",
+    fields: { share: shareOf("are duplicated") },
+    shape: ({ share: duplicate }) => ({ duplicate }),
+    ...{ done: "set to duplicate packets", canLoseData: false, search: { rank: 1 } },
+  }),
+  reorder: define({
+    description: "Delay some packets between members, so that later packets overtake them.",
+    fields: {
+      share: shareOf("are delayed"),
+      by: durationSchema({ min: "1ms", max: "5s" }).prefault("20ms").meta({ description: "Delay of these packets." }),
+    },
+    shape: ({ share: reorder, by }) => ({ reorder, reorderMs: by }),
+    ...{ done: "set to reorder packets", canLoseData: false, search: { rank: 1 } },
+  }),
+  bandwidth: define({
+    description: "Limit the bandwidth between members.",
+    fields: {
+      rate: bitRateSchema({ min: "64kbit/s", max: "200Mbit/s" }).meta({
+        description: "Maximum rate of each link in one direction.",
+        examples: ["10Mbit/s"],
+      }),
+    },
+    shape: ({ rate }) => ({ bitsPerSecond: rate }),
+    ...{ done: "throttled", canLoseData: false, search: { rank: 1 } },
+  }),
+  partition: define({
+    description: "Cut links between members.",
+    fields: {},
+    shape: () => ({ cut: true }),
+    ...{ done: "cut", canLoseData: true, search: { rank: 0 } },
+  }),
 };
 
-function linkFault<const Kind extends LinkFaultKind, Timing extends z.core.$ZodShape>(
-  kind: Kind,
-  links: ReturnType<typeof linksSchema>,
-  timing: Timing,
-) {
-  const own: (typeof ownFields)[Kind] = ownFields[kind];
+type LinkFaultKind = keyof typeof linkFaults;
+export const linkFaultKinds = Object.keys(linkFaults) as [LinkFaultKind, ...LinkFaultKind[]];
+
+function linkFault<Kind extends LinkFaultKind>(kind: Kind, links: ReturnType<typeof linksSchema>) {
+  const fields: (typeof linkFaults)[Kind]["fields"] = linkFaults[kind].fields;
   return z
-    .strictObject({ ...timing, for: lasting, kind: z.literal(kind), links, ...own })
-    .meta({ description: descriptions[kind] });
+    .strictObject({ ...timing, for: faultDuration("Duration.", "10s"), kind: z.literal(kind), links, ...fields })
+    .meta({ description: linkFaults[kind].description });
 }
 
-/** Schemas of all faults on links, for networks whose members have these roles. Every network can take them. */
-export function linkFaultSchemas<Timing extends z.core.$ZodShape>(roles: Roles, timing: Timing) {
+/** The schemas of all link faults, for a system with these roles. */
+export function linkFaultSchemas(roles: Roles) {
+  type Schema = { [Kind in LinkFaultKind]: ReturnType<typeof linkFault<Kind>> }[LinkFaultKind];
   const links = linksSchema(roles);
-  return [
-    linkFault("delay", links, timing),
-    linkFault("loss", links, timing),
-    linkFault("duplicate", links, timing),
-    linkFault("reorder", links, timing),
-    linkFault("bandwidth", links, timing),
-    linkFault("partition", links, timing),
-  ] as const;
+  return linkFaultKinds.map((kind) => linkFault(kind, links)) as unknown as [Schema, ...Schema[]];
 }
 
-type Written = { readonly kind: LinkFaultKind } & Partial<
-  Record<"delay" | "jitter" | "share" | "by" | "rate", number>
-> & {
-    readonly inOrder?: boolean;
-  };
-
-/** The changes that a fault makes to each of its links. */
-export function shapeOf({ kind, delay = 0, jitter = 0, inOrder = false, share = 0, by = 0, rate }: Written): LinkShape {
-  switch (kind) {
-    case "delay":
-      return { ...plainLink, delayMs: delay, jitterMs: jitter, inOrder };
-    case "loss":
-    case "duplicate":
-      return { ...plainLink, [kind]: share };
-    case "reorder":
-      return { ...plainLink, reorder: share, reorderMs: by };
-    case "bandwidth":
-      return { ...plainLink, bitsPerSecond: rate ?? null };
-    case "partition":
-      return { ...plainLink, cut: true };
-  }
+/** The changes that a parsed fault makes to each of its links. */
+export function shapeOf(fault: { readonly kind: LinkFaultKind; readonly [field: string]: unknown }): LinkShape {
+  const definition: LinkFaultDefinition<z.core.$ZodShape> = linkFaults[fault.kind];
+  return { ...plainLink, ...definition.shape(fault) };
 }

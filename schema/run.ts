@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { memberFaultKinds } from "./faults.ts";
+import { faultKinds, memberFaultKinds, storedParameters } from "./faults.ts";
 import { linkFaultKinds } from "./link-faults.ts";
 import { linkChanger, linkChoiceSchema, linkProfileSchema, linkSchema, linkShapeSchema } from "./links.ts";
 
@@ -75,8 +75,6 @@ export const podShell: PodCommand = { container: "shell", command: ["/bin/busybo
 
 /** Duration; absent for kinds that happen at once. */
 const faultForMs = z.number().positive().optional();
-/** Cores that each container may use meanwhile; there for slow faults only. */
-const faultCpu = z.number().positive().optional();
 
 const planned = {
   index: z.int().min(0),
@@ -96,24 +94,11 @@ const planned = {
   forMs: faultForMs,
 };
 
-/** There for clock faults only. */
-const faultClock = z.strictObject({ offsetMs: z.number(), drift: z.number() }).optional();
-/** There for disk faults only; numbers are ms that a call takes longer. */
-const faultDisk = z
-  .strictObject({
-    sync: z.union([z.literal("fails"), z.number()]).optional(),
-    writes: z.union([z.enum(["fails", "full"]), z.number()]).optional(),
-    hangs: z.literal(true).optional(),
-  })
-  .optional();
-
 /** A fault of members. */
 const plannedMemberFault = z.strictObject({
   ...planned,
   kind: z.enum(memberFaultKinds),
-  cpu: faultCpu,
-  clock: faultClock,
-  disk: faultDisk,
+  ...storedParameters,
   target: faultTarget,
 });
 
@@ -262,7 +247,7 @@ const observationSchema = z.strictObject({ atMs: z.number(), what: z.string() })
 /** Proof that a fault happened: what was asked, what was done, what was seen. Times are ms since 1970, conductor clock. */
 export const faultEvidenceSchema = z.strictObject({
   index: z.int().min(0),
-  kind: z.enum([...memberFaultKinds, ...linkFaultKinds, "reconfigure", "upgrade"]),
+  kind: z.enum(faultKinds),
   /** Members that were meant; there for faults that hit members. */
   target: faultTarget.optional(),
   /** The choice that was asked for, and the links that it came to; there for faults on links. */
@@ -272,9 +257,7 @@ export const faultEvidenceSchema = z.strictObject({
   /** When the links were as before again; null while they are not. */
   healedAtMs: z.number().nullable().optional(),
   forMs: faultForMs,
-  cpu: faultCpu,
-  clock: faultClock,
-  disk: faultDisk,
+  ...storedParameters,
   /** Number of members that was asked for; there where members were changed. */
   replicas: z.int().optional(),
   /** Image that was asked for; there where members were upgraded. */

@@ -14,7 +14,7 @@ import { thresholds } from "./thresholds.ts";
 
 const fixes = reasons.faults;
 
-/** Every planned fault happened, to whom it was meant, when it was meant. */
+/** Checks that every planned fault was applied to its target at the planned time. */
 export const faultsCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   if (spec.faults.length === 0) {
     return null;
@@ -42,8 +42,8 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protoco
   } else if ("program" in planned) {
     checkVersions(planned, evidence, run, found);
   } else if ("target" in planned) {
-    checkMeant(planned, evidence, found);
-    if (planned.forMs === undefined) checkBack(planned, evidence, found);
+    checkTarget(planned, evidence, found);
+    if (planned.forMs === undefined) checkRestart(planned, evidence, found);
     else checkDuration(planned, evidence, found);
   }
   const { warmupMs, measureMs } = run.spec.phases;
@@ -52,24 +52,24 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protoco
   if (actedAtMs >= startAtMs + warmupMs + measureMs || actedAtMs < startAtMs) {
     found.failure(`${name} acted outside the measure phase, so its effect was not measured.`, fixes.look);
   } else if (delayMs > thresholds.faultDelayMs) {
-    found.warning(`${name} acted ${formatMs(delayMs)} after its time.`, fixes.late);
+    found.warning(`${name} acted ${formatMs(delayMs)} after the planned time.`, fixes.late);
   }
 }
 
-/** There were links to be on, and they were given back in time. What packets met on them is the check of links. */
+/** Checks that the fault affected links and ended on time. The `links` check verifies the effect on packets. */
 function checkLinks(planned: PlannedLinkFault, evidence: FaultEvidence, found: Findings): void {
   const { links = [], actedAtMs, healedAtMs } = evidence;
   const name = faultName(planned);
   const lastedMs = (healedAtMs ?? 0) - (actedAtMs ?? 0);
   if (links.length === 0) {
-    found.failure(`${name}: no two members had a link that it could be on.`, fixes.noLinks);
+    found.failure(`${name}: no link between two members matched the fault.`, fixes.noLinks);
   } else if (lastedMs - planned.forMs > thresholds.pauseOverrunMs) {
-    const text = `${name} was on its links for ${formatMs(lastedMs)}; asked for were ${formatMs(planned.forMs)}.`;
+    const text = `${name} lasted ${formatMs(lastedMs)} instead of ${formatMs(planned.forMs)}.`;
     found.warning(text, fixes.overran);
   }
 }
 
-/** The members that were upgraded, as the pods of the network were seen besides, have the image that was asked for. */
+/** Checks against the pod records that the upgraded members run the requested image. */
 function checkVersions(
   planned: PlannedUpgrade,
   { members }: FaultEvidence,
@@ -89,42 +89,42 @@ function checkVersions(
   if (members.length === 0) found.failure(`${name} replaced no member.`, fixes.look);
 }
 
-/** Those hit are of the asked-for number, role and ordinal. */
-function checkMeant(planned: PlannedMemberFault, { members }: FaultEvidence, found: Findings): void {
+/** Checks the number, role and ordinals of the affected members. */
+function checkTarget(planned: PlannedMemberFault, { members }: FaultEvidence, found: Findings): void {
   const name = faultName(planned);
   const { target, kind } = planned;
   const wanted = countOfTarget(target);
   const hit = members.filter((member) => member.goneAtMs !== null);
   if (hit.length !== wanted) {
-    const text = `${name} was to hit ${plural(wanted, "pod")}, but ${hit.length} are seen ${faultTraits[kind].state}.`;
+    const text = `${name} targeted ${plural(wanted, "pod")}, but ${hit.length} were observed to be ${faultTraits[kind].state}.`;
     found.failure(text, fixes.look);
   }
   const meant = "ordinals" in target ? `ordinal ${target.ordinals.join(", ")}` : `a ${target.role}`;
   for (const { pod, role, ordinal } of members) {
     const isMeant = "ordinals" in target ? target.ordinals.includes(ordinal) : role === target.role;
-    if (!isMeant) found.failure(`${name} hit ${pod}, a ${role}; meant was ${meant}.`, fixes.look);
+    if (!isMeant) found.failure(`${name} hit ${pod}, a ${role}, but the target was ${meant}.`, fixes.look);
   }
 }
 
-/** Those that are gone came back, in another pod where theirs was deleted. */
-function checkBack(planned: PlannedMemberFault, { members }: FaultEvidence, found: Findings): void {
+/** Checks that the affected members restarted, in a new pod if theirs was deleted. */
+function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, found: Findings): void {
   const name = faultName(planned);
   for (const { pod, uid, replacementUid, goneAtMs, readyAtMs } of members) {
-    if (replacementUid === uid) found.failure(`${name}: ${pod} is still the pod it was.`, fixes.look);
+    if (replacementUid === uid) found.failure(`${name}: ${pod} was not replaced.`, fixes.look);
     if (goneAtMs !== null && readyAtMs === null) {
       found.warning(`${name}: ${pod} was not ready again before the run ended.`, fixes.measureLonger);
     }
   }
 }
 
-/** Pods were in their state not much longer than was asked for; that they were as long is what `applied` says. */
+/** Checks that the fault did not last much longer than requested. `applied` already covers the minimum duration. */
 function checkDuration(planned: PlannedMemberFault, { members, actedAtMs }: FaultEvidence, found: Findings): void {
   const wantedMs = planned.forMs ?? 0;
   for (const { pod, readyAtMs } of members) {
     const lastedMs = (readyAtMs ?? 0) - (actedAtMs ?? 0);
     if (readyAtMs !== null && lastedMs - wantedMs > thresholds.pauseOverrunMs) {
       const { state } = faultTraits[planned.kind];
-      const text = `${faultName(planned)}: ${pod} was ${state} for ${formatMs(lastedMs)}; asked for were ${formatMs(wantedMs)}.`;
+      const text = `${faultName(planned)}: ${pod} was ${state} for ${formatMs(lastedMs)} instead of ${formatMs(wantedMs)}.`;
       found.warning(text, fixes.overran);
     }
   }

@@ -4,8 +4,8 @@ import type { Protocol } from "../measured-run.ts";
 import { aspects, type Comparison, compareLinks, linkTolerances } from "../metrics/link-aspects.ts";
 import { type LinkChange, outcomesOf, profileChange } from "../metrics/link-outcomes.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods, podsReplaced } from "../metrics/links.ts";
+import { aspectText, aspectWords } from "../report/fault-text.ts";
 import { faultName, formatCount, formatMs, formatTenths, plural } from "../report/format.ts";
-import { aspectText, aspectWords } from "../report/link-words.ts";
 import type { Check, Findings } from "./check.ts";
 import { reasons } from "./reasons.ts";
 

@@ -57,7 +57,9 @@ export function imagesDuring({ images }: Environment, { members }: ConductorResu
 /** Members without a pod, and pods that came later though no action of the experiment added them. */
 function missingAtStart({ spec, conductor: { startAtMs, faults } }: Protocol, pods: readonly PodRecord[]): string[] {
   const first = spec.endpoints.filter(({ ordinal }) => ordinal < (spec.members ?? Number.POSITIVE_INFINITY));
-  const added = faults.flatMap(({ kind, members }) => (kind === "reconfigure" ? members.map(({ pod }) => pod) : []));
+  const added = faults.flatMap(({ kind, members }) =>
+    faultTraits[kind].changes === "membership" ? members.map(({ pod }) => pod) : [],
+  );
   const isKnown = ({ seenAtMs, readyAtMs }: PodRecord): boolean =>
     seenAtMs <= (startAtMs ?? 0) || (readyAtMs === seenAtMs && seenAtMs < (startAtMs ?? 0) + shortestStartMs);
   const known = new Set(pods.filter(isKnown).map(({ pod }) => pod));
@@ -71,7 +73,7 @@ function endsOf({ pod, uid, ends }: PodRecord, faults: readonly FaultEvidence[])
     const isHit = faults.some(({ kind, actedAtMs, members }) =>
       members.some(
         (member) =>
-          kind !== "upgrade" && // a new version has to start at once
+          faultTraits[kind].changes !== "version" && // a new version has to start at once
           (member.uid === uid || member.replacementUid === uid) &&
           isBetween(atMs, actedAtMs, member.readyAtMs === null ? null : member.readyAtMs + afterFaultMs),
       ),
@@ -92,10 +94,15 @@ function goneOf(record: PodRecord, pods: readonly PodRecord[], faults: readonly 
         isBetween(atMs, actedAtMs, null) &&
         (faultTraits[kind].isReplaced
           ? member.uid === uid
-          : kind === "reconfigure" && member.pod === pod && member.ordinal >= replicas && seenAtMs <= (actedAtMs ?? 0)),
+          : faultTraits[kind].changes === "membership" &&
+            member.pod === pod &&
+            member.ordinal >= replicas &&
+            seenAtMs <= (actedAtMs ?? 0)),
     ),
   );
-  const isUpgraded = faults.some(({ kind, members }) => kind === "upgrade" && members.some((one) => one.uid === uid));
+  const isUpgraded = faults.some(
+    ({ kind, members }) => faultTraits[kind].changes === "version" && members.some((one) => one.uid === uid),
+  );
   const by = isUpgraded || (isMeant && !isOther) ? "fault" : isOverOwnLimit(why) ? "itself" : "others";
   const what = isOther ? `replaced by one with other settings${imageChange(record, next)}` : "deleted";
   return [{ pod, atMs, by, what: why === null ? what : `${what} (${why})` }];

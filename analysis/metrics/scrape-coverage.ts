@@ -29,7 +29,8 @@ export function downtimes(run: MeasuredRun, { inputs }: Evaluation): Downtime[] 
       ? []
       : members.map(({ pod, goneAtMs, readyAtMs }, index) => {
           // An upgrade replaces one member after the other.
-          const fromMs = kind === "upgrade" ? (members[index - 1]?.readyAtMs ?? actedAtMs) : actedAtMs;
+          const fromMs =
+            faultTraits[kind].changes === "version" ? (members[index - 1]?.readyAtMs ?? actedAtMs) : actedAtMs;
           return { pod, fromMs: Math.min(fromMs, goneAtMs ?? never), toMs: readyAtMs ?? never };
         }),
   );
@@ -53,7 +54,7 @@ function timesOutsideNetwork(run: MeasuredRun, initial: number) {
     const times: (Stretch & { pod: string })[] = [];
     let leftMs = ordinal < initial ? undefined : 0;
     for (const { kind, actedAtMs, replicas = 0, members } of run.conductor.faults) {
-      const member = kind === "reconfigure" ? members.find((one) => one.pod === pod) : undefined;
+      const member = faultTraits[kind].changes === "membership" ? members.find((one) => one.pod === pod) : undefined;
       if (member === undefined || actedAtMs === null) continue;
       if (ordinal >= replicas) leftMs ??= actedAtMs;
       else if (leftMs !== undefined && member.readyAtMs !== null) {

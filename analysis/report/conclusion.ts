@@ -59,7 +59,7 @@ const timedKinds: readonly ObjectiveResult["kind"][] = ["duration", "rate", "rat
 
 /** Names the machine only if it is the cause of every reason: on an idle machine, the run would be invalid for any other reason too. */
 function afterInvalid({ reasons, faults }: Summary): string[] {
-  const isStopped = faults.some(({ kind, applied }) => kind === "upgrade" && !applied);
+  const isStopped = faults.some(({ kind, applied }) => faultTraits[kind].changes === "version" && !applied);
   // A changed member or a failed upgrade usually causes the other reasons.
   const changed = reasons.find(({ check }) => check === "members" || (isStopped && check === "faults"));
   const other = changed ?? reasons.find(({ machine }) => !machine);

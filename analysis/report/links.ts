@@ -6,9 +6,9 @@ import { linkTolerances } from "../metrics/link-aspects.ts";
 import { linkKey } from "../metrics/links.ts";
 import type { Section } from "./document.ts";
 import { type Key, legend } from "./drawing.ts";
+import { askedText, faultText, measuredText, toleranceText } from "./fault-text.ts";
 import { choiceText, formatRange, formatTenths, meantText, plural } from "./format.ts";
 import { type Html, html, matrix, nothing, table } from "./html.ts";
-import { askedText, faultText, measuredText, toleranceText } from "./link-words.ts";
 import { type RingLine, ring } from "./ring.ts";
 
 type Profile = NonNullable<NonNullable<Summary["links"]>["profile"]>;

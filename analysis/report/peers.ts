@@ -3,10 +3,10 @@ import type { WholeRun } from "../measured-run.ts";
 import type { Optional, PeerTables } from "../results/optional.ts";
 import { timeTicks } from "./chart.ts";
 import type { Section } from "./document.ts";
+import { faultText } from "./fault-text.ts";
 import { formatBytes, formatMs, formatRatio, meantText, plural } from "./format.ts";
 import { type Html, html, nothing, table } from "./html.ts";
 import { heatMap } from "./lanes.ts";
-import { faultText } from "./link-words.ts";
 
 /** The section on what peers measured of each other and of their links; null where they did not. */
 export function peersSection(tables: Optional<PeerTables>, summary: Summary, run: WholeRun): Section | null {

@@ -1,5 +1,6 @@
 import { endOfFault } from "../../schema/run.ts";
 import type { Summary } from "../../schema/summary.ts";
+import { faultText, proofOf } from "./fault-text.ts";
 import {
   disturbedText,
   failoverText,
@@ -16,7 +17,6 @@ import {
   spreadText,
 } from "./format.ts";
 import type { Result } from "./html.ts";
-import { faultText, proofOf } from "./link-words.ts";
 import { lostWriteCells, lostWriteHeads } from "./lost-writes.ts";
 
 /** A table that the report, the terminal and Markdown have in common. */

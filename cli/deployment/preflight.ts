@@ -3,8 +3,8 @@ import type { ClusterTarget, TargetConnection, TargetTraits } from "../../compon
 import { agentNamespaceOf, namespaceOf } from "../../components/names.ts";
 import type { Plan } from "../../components/plan.ts";
 import { chaosMeshRole } from "../../components/workload/chaos-mesh.ts";
-import { agentObjects } from "../../components/workload/link-agents.ts";
-import { changesLinks, changesNodes, hasFault, hitsByAgent } from "../../components/workload/run-spec.ts";
+import { agentObjects } from "../../components/workload/fault-agents.ts";
+import { changesLinks, changesNodes, faultsNeed, hitsByAgent } from "../../components/workload/run-spec.ts";
 import { mostMembers } from "../../schema/actions.ts";
 import { EnvironmentError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
@@ -40,11 +40,11 @@ export async function fitChecks(
     await nameCheck(config, graph, experiment.name),
     ...(await secretChecks(config, experiment)),
     ...(changesLinks(experiment) ? [await linkCheck(traits, config, experiment.name, images)] : []),
-    ...(hasFault(experiment, "clock", "disk") ? [await processorCheck(config)] : []),
+    ...(faultsNeed(experiment, "x86-64") ? [await processorCheck(config)] : []),
     ...(hitsByAgent(experiment)
       ? [await memberAgentCheck(config, agentObjects(namespace, images, changesNodes(experiment)))]
       : []),
-    ...(hasFault(experiment, "power")
+    ...(faultsNeed(experiment, "own-file-system")
       ? [await powerCheck(config, { namespace, storageClass: traits.storageClass })]
       : []),
   ];

@@ -1,4 +1,4 @@
-import { changesLinks, changesNodes, hasFault, hitsByAgent } from "../../components/workload/run-spec.ts";
+import { changesLinks, changesNodes, faultsNeed, hitsByAgent } from "../../components/workload/run-spec.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { versionsOf } from "../../schema/upgrades.ts";
 import { destroyAfterRuns, type OpenedStack, openStack, programFiles } from "../stack/open-stack.ts";
@@ -9,7 +9,7 @@ import type { RunRequest } from "./carry-out.ts";
 export const deploymentOf = ({ experiment }: Pick<LoadedExperiment, "experiment">): string =>
   JSON.stringify([
     ...[versionsOf(experiment), experiment.observe, changesLinks(experiment)],
-    ...[hitsByAgent(experiment), changesNodes(experiment), hasFault(experiment, "power")],
+    ...[hitsByAgent(experiment), changesNodes(experiment), faultsNeed(experiment, "own-file-system")],
   ]);
 
 /** The stack of a command that makes many runs; its network is deployed anew only where a run needs another one. */

@@ -1,7 +1,7 @@
 import { styleText } from "node:util";
 import { type MemberHit, membersHit } from "../../analysis/metrics/links.ts";
+import { faultText } from "../../analysis/report/fault-text.ts";
 import { formatCount, formatMs, formatRate, plural } from "../../analysis/report/format.ts";
-import { faultText } from "../../analysis/report/link-words.ts";
 import { faultTraits } from "../../schema/faults.ts";
 import { endOfFault, type FaultEvidence, type RunSpec, type RunStatus } from "../../schema/run.ts";
 

@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Experiment } from "../../schema/experiment.ts";
 import { occurrences } from "../../schema/fault-times.ts";
+import { shapeOf } from "../../schema/link-faults.ts";
 import { linkProbes, podShell } from "../../schema/run.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
@@ -12,7 +13,7 @@ import { headless, Program } from "../kubernetes/program.ts";
 import { agentName } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
 import { type Conductor, conductorSelector, grant } from "./conductor.ts";
-import { agentArguments, agentPort, agentToken, allowProbes, type LinkChanger, tokenPath } from "./link-agents.ts";
+import { agentArguments, agentPort, agentToken, allowProbes, type LinkChanger, tokenPath } from "./fault-agents.ts";
 
 interface ChaosMeshArgs {
   readonly experiment: Experiment;
@@ -22,7 +23,7 @@ interface ChaosMeshArgs {
 }
 
 /**
- * Has the conductor change links by resources of Chaos Mesh, in clusters that have it and forbid {@link LinkAgents}. The
+ * Has the conductor change links by resources of Chaos Mesh, in clusters that have it and forbid {@link FaultAgents}. The
  * same agents measure the links, each from a container in a member's pod ({@link withProbes}) and without any right.
  *
  * It creates: a Secret, a Service, a Role with its binding, and NetworkPolicies. Six objects. Cost: 0.05 cores and 32 MiB
@@ -111,7 +112,7 @@ function requirePossible(component: string, { network, faults }: Experiment): vo
   }
   const shaping = faults
     .flatMap(occurrences)
-    .flatMap((fault) => ("links" in fault && fault.kind !== "partition" ? fault : []))
+    .flatMap((fault) => ("links" in fault && !shapeOf(fault).cut ? fault : []))
     .sort((a, b) => a.at - b.at);
   for (const [index, fault] of shaping.entries()) {
     if ("inOrder" in fault && fault.inOrder) {

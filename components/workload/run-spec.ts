@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { changesOfNumber, inOrder, mostMembers } from "../../schema/actions.ts";
 import type { Experiment } from "../../schema/experiment.ts";
+import type { FaultNeed } from "../../schema/fault-definition.ts";
 import { type AwaitedEvent, occurrences } from "../../schema/fault-times.ts";
-import { agentFaultKinds, countOfShare, type FaultKind, nodeFaultKinds } from "../../schema/faults.ts";
+import { countOfShare, faultTraits, kindNeeds } from "../../schema/faults.ts";
 import { shapeOf } from "../../schema/link-faults.ts";
 import { planProfile } from "../../schema/link-profiles.ts";
 import { keepsLogs, logLimitBytes } from "../../schema/log-lines.ts";
@@ -131,19 +132,19 @@ interface Members {
 export const changesLinks = ({ network, faults }: Experiment): boolean =>
   network.links !== undefined || faults.some((fault) => "links" in fault);
 
-/** True for experiments with a fault of one of these kinds. */
-export const hasFault = ({ faults }: Experiment, ...kinds: readonly FaultKind[]): boolean =>
-  faults.some(({ kind }) => kinds.includes(kind));
+/** True if any fault of the experiment has this requirement. */
+export const faultsNeed = ({ faults }: Experiment, need: FaultNeed): boolean =>
+  faults.some(({ kind }) => kindNeeds(kind, need));
 
-/** True for experiments with faults that only agents on the nodes can bring about. */
-export const hitsByAgent = (experiment: Experiment): boolean => hasFault(experiment, ...agentFaultKinds);
+/** True if the experiment has member faults that the agents on the nodes inject. */
+export const hitsByAgent = (experiment: Experiment): boolean => faultsNeed(experiment, "agents");
 
 /** True for experiments whose runs give members another version. */
 export const upgradesMembers = ({ actions }: Experiment): boolean =>
   actions.some(({ upgrade }) => upgrade !== undefined);
 
-/** True for experiments with faults for which these agents change the nodes. */
-export const changesNodes = (experiment: Experiment): boolean => hasFault(experiment, ...nodeFaultKinds);
+/** True if the agents must be privileged to change the nodes. */
+export const changesNodes = (experiment: Experiment): boolean => faultsNeed(experiment, "privileged-agents");
 
 /** The expressions of objectives and faults, for which the conductor queries Prometheus. */
 export const requiredExpressions = (experiment: Experiment): string[] => expressionsOf({ ...experiment, observe: {} });
@@ -170,16 +171,9 @@ function planFault(fault: Experiment["faults"][number], index: number, experimen
     const { kind, links } = fault;
     return { index, kind, ...start, forMs: fault.for, links, shape: shapeOf(fault) };
   }
-  return {
-    index,
-    kind: fault.kind,
-    ...start,
-    ...("for" in fault ? { forMs: fault.for } : {}),
-    ...("cpu" in fault ? { cpu: fault.cpu } : {}),
-    ...(fault.kind === "clock" && { clock: { offsetMs: fault.offset ?? 0, drift: fault.drift ?? 0 } }),
-    ...(fault.kind === "disk" && { disk: { sync: fault.sync, writes: fault.writes, hangs: fault.hangs } }),
-    target: planTarget(fault.target, index, experiment),
-  };
+  const { kind, target, at: _at, when: _when, repeat: _repeat, for: forMs, ...fields } = { for: undefined, ...fault };
+  const parameters = { ...(forMs !== undefined && { forMs }), ...(faultTraits[kind].plan?.(fields) ?? fields) };
+  return { index, kind, ...start, ...parameters, target: planTarget(target, index, experiment) };
 }
 
 type MemberFault = Extract<Experiment["faults"][number], { readonly target: unknown }>;

@@ -20,7 +20,7 @@ import { conductorPort } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
 import { type TelemetryHandle, telemetryVariables, toCollector } from "../telemetry.ts";
 import { type Conductor, conductorSelector } from "./conductor.ts";
-import type { LinkAgents, LinkChanger } from "./link-agents.ts";
+import type { FaultAgents, LinkChanger } from "./fault-agents.ts";
 import { driverMemory } from "./memory.ts";
 import { driverFiles } from "./packaged-connector.ts";
 import { membersDuring, planRun, type RunPlace, runDeadlineSeconds } from "./run-spec.ts";
@@ -36,7 +36,7 @@ export interface WorkloadRunArgs {
   /** There when the experiment changes links. */
   readonly linkAgents: LinkChanger | undefined;
   /** There when it has faults that agents bring about. */
-  readonly memberAgents?: LinkAgents | undefined;
+  readonly memberAgents?: FaultAgents | undefined;
   readonly programOf?: RunPlace["programOf"];
   /** Receiver of the drivers' telemetry, if any, and what has to serve before they start. */
   readonly watching: { readonly telemetry: TelemetryHandle | undefined; readonly ready: readonly pulumi.Resource[] };

@@ -1,44 +1,43 @@
 import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems } from "../experiment-problems.ts";
-import { type FaultKind, faultTraits } from "../faults.ts";
+import { faultTraits, type WrittenFaultKind } from "../faults.ts";
 import { yamlText } from "../fixes.ts";
 import { isNode, type JsonSchema, nodesAt, writtenJsonSchema } from "../json-schema.ts";
 import { linkFaultKinds } from "../link-faults.ts";
 import { type AnySystem, systemOf } from "../systems/index.ts";
 
 /** A fault as it is written in an experiment, without the fields for its time. */
-export type WrittenFault = { readonly kind: FaultKind } & Readonly<Record<string, unknown>>;
+export type WrittenFault = { readonly kind: WrittenFaultKind } & Readonly<Record<string, unknown>>;
 
 /** A fault that a search may try. */
 export interface FaultChoice {
-  /** `kill leader`: tells it from all others of the search. */
+  /** Unique within a search, for example `kill leader`. */
   readonly name: string;
   readonly fault: WrittenFault;
-  /** It lasts as long as the experiment says; others happen at once. */
+  /** The fault has a duration; other faults are instantaneous. */
   readonly lasts: boolean;
-  /** The members that it hits lose their data, and need the others to get it back. */
+  /** The targeted members lose their data and must recover it from the other members. */
   readonly forgets: boolean;
-  /** Lower ones are tried first: faults that take somebody away, and those that hit a leader. */
+  /** Lower ranks are tried first: faults that make a member unavailable, and faults on a leader. */
   readonly rank: number;
 }
 
-/** Members or links that a fault is on, with words for them. */
+/** The members or links that a fault targets. */
 interface Place {
   readonly name: string;
   readonly rank: number;
   readonly fields: Readonly<Record<string, unknown>>;
-  /** Members that it hits; 0 for links. */
+  /** Number of targeted members; 0 for links. */
   readonly members: number;
 }
 
 /**
- * All faults of some kinds that a network can take. Its schema and its checks decide: a new kind of fault, or a new field of one,
- * is tried with the examples that its schema gives.
+ * Lists the faults of these kinds that are valid for a network. Each field is tried with the examples in its schema.
  *
- * @throws InputError for a kind that it cannot take at all
+ * @throws InputError for a requested kind that the network does not support
  */
-export function faultChoices(experiment: Experiment, kinds?: readonly FaultKind[]): FaultChoice[] {
+export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFaultKind[]): FaultChoice[] {
   const system = systemOf(experiment.network);
   const nodes = nodesAt(writtenJsonSchema(schemaFor(experiment.network.system, experiment.network, false)), [
     "faults",
@@ -46,32 +45,32 @@ export function faultChoices(experiment: Experiment, kinds?: readonly FaultKind[
   ]);
   const places = { target: targetsOf(experiment, system), links: linksOf(experiment, system) };
   const isKept = keepsData(experiment, system);
-  // Volumes for power failures are made with the network, so these are searched when they are asked for.
-  const usual = system.faults.filter((kind) => kind !== "power");
-  return (kinds ?? [...usual, ...linkFaultKinds]).flatMap((kind) => {
+  const usual = [...system.faults, ...linkFaultKinds].filter((kind) => !faultTraits[kind].search.isOptIn);
+  return (kinds ?? usual).flatMap((kind) => {
     const fields = fieldsOf(nodes, kind);
-    const forgets = kind === "wipe" || (!isKept && faultTraits[kind].isAway && kind !== "pause");
+    const { erases, search } = faultTraits[kind];
+    const forgets = erases === "volumes" || (erases === "memory" && !isKept);
     const minority = Math.max(1, Math.floor((system.members(experiment.network) - 1) / 2));
     const found = places["target" in fields ? "target" : "links"]
-      .filter(({ members }) => !forgets || members <= minority) // the others are where the data comes from again
+      .filter(({ members }) => !forgets || members <= minority) // A majority must keep the data.
       .flatMap((place) =>
         strengths(fields).map(({ name, own }): FaultChoice => {
           const fault = { kind, ...place.fields, ...own };
           return {
             name: [kind, place.name, name].filter((part) => part !== "").join(" "),
             ...{ fault, forgets, lasts: "for" in fields },
-            rank: place.rank + (faultTraits[kind].isAway || kind === "partition" ? 0 : 1),
+            rank: place.rank + search.rank,
           };
         }),
       )
       .filter((choice) => allows(experiment, [{ at: "5s", ...(choice.lasts && { for: "5s" }), ...choice.fault }]));
     if (found.length > 0 || kinds === undefined) return found;
-    const rule = `members of this network cannot take the fault ${kind}, or their links.`;
+    const rule = `this network does not support the fault ${kind}.`;
     throw new InputError([{ path: "break.with", rule, fix: `Leave ${kind} out.` }]);
   });
 }
 
-/** True for faults that an experiment can have together. They are as written, with their times. */
+/** True if the experiment is valid with these faults, which are given as written, including their times. */
 export function allows(experiment: Experiment, written: readonly Readonly<Record<string, unknown>>[]): boolean {
   const { faults } = schemaFor(experiment.network.system, experiment.network, false).shape;
   const parsed = faults.safeParse(written);
@@ -81,12 +80,12 @@ export function allows(experiment: Experiment, written: readonly Readonly<Record
   return crossFieldProblems(changed as Experiment).every(({ path }) => !path.startsWith("faults"));
 }
 
-/** Members have their data on volumes that outlast their pods: then they could be wiped. */
+/** True if members keep their data on volumes, which is the case when these volumes can be erased. */
 const keepsData = ({ network }: Experiment, { faults, faultProblems }: AnySystem): boolean =>
-  faults.includes("wipe") && (faultProblems?.(network, [{ kind: "wipe" }]) ?? []).length === 0;
+  faults.some((kind) => faultTraits[kind].erases === "volumes" && !faultProblems?.(network, [{ kind }]).length);
 
 /** The fields that a kind of fault has in the schema. */
-function fieldsOf(nodes: readonly JsonSchema[], kind: FaultKind): Readonly<Record<string, JsonSchema>> {
+function fieldsOf(nodes: readonly JsonSchema[], kind: WrittenFaultKind): Readonly<Record<string, JsonSchema>> {
   const node = nodes.find(
     ({ properties }) => isNode(properties) && isNode(properties.kind) && properties.kind.const === kind,
   );

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
-import { agentObjects } from "../../components/workload/link-agents.ts";
+import { agentObjects } from "../../components/workload/fault-agents.ts";
 import { faultSchema } from "../../schema/faults.ts";
 import { shapeOf } from "../../schema/link-faults.ts";
 import type { PlannedFault } from "../../schema/run.ts";
@@ -168,7 +168,7 @@ describe("resources of Chaos Mesh", () => {
   });
 
   test("what an API server refuses is an error with its reason, and leaves nothing", async () => {
-    const wrong = shapeOf({ kind: "delay", delay: 5, jitter: -1 });
+    const wrong = shapeOf({ kind: "delay", delay: 5, jitter: -1, inOrder: false });
     await expect(chaosMesh.put(0, links, wrong)).rejects.toThrow(/answers 422 .*spec\.delay\.jitter/);
     expect(await present()).toEqual([]);
   });

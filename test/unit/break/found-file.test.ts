@@ -71,7 +71,7 @@ test("members that keep nothing on disk are not all ended at once", async () => 
 
 test("a kind of fault that the network cannot take is refused, and so are faults that cannot be proved together", async () => {
   const { experiment } = await loadExperiment("examples/kv.yaml");
-  expect(() => faultChoices(experiment, ["rewire"])).toThrow("cannot take the fault rewire");
+  expect(() => faultChoices(experiment, ["rewire"])).toThrow("does not support the fault rewire");
   const kill = (at: string) => ({ at, kind: "kill", target: { ordinals: [0] } });
   expect(allows(experiment, [kill("5s"), kill("20s")])).toBe(true);
   expect(allows(experiment, [kill("5s"), kill("6s")])).toBe(false);

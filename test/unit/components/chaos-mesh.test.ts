@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { agentObjects } from "../../../components/workload/link-agents.ts";
+import { agentObjects } from "../../../components/workload/fault-agents.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import { runSpecSchema } from "../../../schema/run.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";

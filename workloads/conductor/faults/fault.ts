@@ -66,18 +66,17 @@ export async function carryOut(
   });
 }
 
+/** The part of a planned fault that its evidence repeats. */
+function requestOf({ atMs: _atMs, when: _when, ...fault }: PlannedFault) {
+  if ("program" in fault) return { index: fault.index, kind: fault.kind, image: fault.program.image };
+  if (!("links" in fault)) return fault;
+  const { links: choice, ...rest } = fault;
+  return { ...rest, choice };
+}
+
 export function noEvidence(fault: PlannedFault, plannedAtMs: number): FaultEvidence {
   return {
-    index: fault.index,
-    kind: fault.kind,
-    ...("target" in fault ? { target: fault.target } : {}),
-    ...("links" in fault ? { choice: fault.links, shape: fault.shape } : {}),
-    ...("replicas" in fault ? { replicas: fault.replicas } : {}),
-    ...("program" in fault ? { image: fault.program.image } : {}),
-    ...(fault.forMs === undefined ? {} : { forMs: fault.forMs }),
-    ...("cpu" in fault && fault.cpu !== undefined ? { cpu: fault.cpu } : {}),
-    ...("clock" in fault && fault.clock !== undefined ? { clock: fault.clock } : {}),
-    ...("disk" in fault && fault.disk !== undefined ? { disk: fault.disk } : {}),
+    ...requestOf(fault),
     plannedAtMs,
     actedAtMs: null,
     applied: false,

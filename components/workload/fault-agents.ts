@@ -20,14 +20,14 @@ import type { NetworkHandle } from "../network-handle.ts";
 import { type Conductor, conductorSelector } from "./conductor.ts";
 import type { RunPlace } from "./run-spec.ts";
 
-export interface LinkAgentsArgs {
+export interface FaultAgentsArgs {
   readonly experiment: string;
-  /** Namespace of the experiment; theirs is another, beside it. */
+  /** Namespace of the experiment. The agents run in a separate namespace. */
   readonly namespace: string;
   readonly target: ClusterTarget;
   readonly conductor: Conductor;
   readonly network: NetworkHandle;
-  /** They mount members' volumes anew, or change the limits of their memory. @default false */
+  /** The agents remount volumes or change memory limits, which requires a privileged container. @default false */
   readonly changesNodes?: boolean;
 }
 
@@ -39,18 +39,18 @@ export const agentArguments = [
   ...["--token-file", `${tokenPath}/token`],
 ];
 
-/** A way to change links between members, as runs know it. */
+/** A mechanism that changes the links between members during a run. */
 export interface LinkChanger {
-  /** Name that resolves to the addresses of all agents, and their port; and what changes links, if agents do not. */
+  /** DNS name and port of the agents, and the tool that changes the links if the agents only measure. */
   readonly address: NonNullable<RunPlace["linkAgents"]>;
-  /** Resources that have to be there before a run. */
+  /** Resources that must exist before a run. */
   readonly ready: readonly pulumi.Resource[];
 }
 
-/** Agents obey those who have it. */
+/** The token that authenticates requests to the agents. */
 export const agentToken = ({ key }: Conductor): pulumi.Output<string> => pulumi.secret(key.apply(linkAgentToken));
 
-/** Lets members' pods send each other probes, and be sent more. */
+/** Allows probes between the members' pods, and the additional `ingress` traffic. */
 export function allowProbes(
   name: string,
   network: NetworkHandle,
@@ -70,25 +70,24 @@ export function allowProbes(
 }
 
 /**
- * Agents that change the links between members: one on each node, there only for experiments that ask for it.
+ * Agents that inject link faults and some member faults: one per node, deployed only if the experiment needs them.
  *
- * They enter the network namespaces of the experiment's pods, which takes more rights than Pod Security allows any other
- * pod of an experiment. So they have a namespace of their own, and obey nobody but the conductor. They have no account at
- * the API server.
+ * The agents enter the namespaces of the experiment's pods, which Pod Security forbids in the experiment's namespace. They
+ * run in a separate namespace, accept requests only from the conductor, and have no access to the API server.
  *
  * It creates: a Namespace, a DaemonSet, its Service and Secret, and NetworkPolicies for them and for their probes. Eight
  * objects. Cost: 0.1 cores and 64 MiB a node.
  *
  * ```ts
- * new LinkAgents("link-agents", {experiment: "kv", namespace: "orrery-kv", target, conductor, network}, {parent});
+ * new FaultAgents("link-agents", {experiment: "kv", namespace: "orrery-kv", target, conductor, network}, {parent});
  * ```
  */
-export class LinkAgents extends pulumi.ComponentResource implements LinkChanger {
+export class FaultAgents extends pulumi.ComponentResource implements LinkChanger {
   readonly address: LinkChanger["address"];
   readonly ready: readonly pulumi.Resource[];
 
-  constructor(name: string, args: LinkAgentsArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("orrery:workload:LinkAgents", name, {}, opts);
+  constructor(name: string, args: FaultAgentsArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("orrery:workload:LinkAgents", name, {}, opts); // Existing stacks store this type token.
     const { experiment, target, conductor, network } = args;
     const owner = { instance: experiment, name: agentName, component: agentName };
     const place = agentNamespaceOf(args.namespace);
@@ -115,7 +114,7 @@ export class LinkAgents extends pulumi.ComponentResource implements LinkChanger 
   }
 }
 
-/** Objects that a cluster has to accept for agents to run, to ask its API server about. */
+/** The objects that a cluster must admit for the agents to run; the preflight check submits them. */
 export function agentObjects(namespace: string, images: ClusterTarget["images"], changesNodes = false) {
   const name = agentNamespaceOf(namespace);
   const labels = { "app.kubernetes.io/name": agentName };
@@ -132,8 +131,8 @@ export function agentObjects(namespace: string, images: ClusterTarget["images"],
 }
 
 /**
- * The agent enters other pods' namespaces by their processes: that needs the node's list of them and three capabilities. The kernel
- * lets only privileged containers mount a disk.
+ * The agent enters other pods' namespaces through their processes, which requires the host PID namespace and three
+ * capabilities. Only a privileged container can mount a disk.
  */
 const agentPod = (
   target: Pick<ClusterTarget, "images">,

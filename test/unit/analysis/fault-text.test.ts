@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { faultText } from "../../../analysis/report/link-words.ts";
+import { faultText } from "../../../analysis/report/fault-text.ts";
 
 test.each([
   ["clock 5 min behind", { kind: "clock", clock: { offsetMs: -300_000, drift: 0 } }],

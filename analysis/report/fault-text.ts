@@ -1,3 +1,4 @@
+import { faultTraits, type storedParameters } from "../../schema/faults.ts";
 import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links.ts";
 import type { FaultEvidence } from "../../schema/run.ts";
 import type { LinkOutcome, Summary } from "../../schema/summary.ts";
@@ -6,7 +7,7 @@ import { formatBits, formatMs, formatRange, formatRatio, plural } from "./format
 
 const share = (value: number): string => formatRatio(value, 1);
 
-/** The words that each aspect of a link is told in: a noun to be followed by "of 50 ms", and the form of its value. */
+/** For each aspect of a link: a noun that precedes "of 50 ms", and the format of its value. */
 export const aspectWords: Readonly<Record<LinkAspect, { noun: string; format: (value: number) => string }>> = {
   cut: { noun: "a loss", format: share },
   delay: { noun: "a delay", format: formatMs },
@@ -23,41 +24,17 @@ export const aspectText = (aspect: LinkAspect, value: number): string => aspectW
  * `delay 50 ms ±10 ms`, `loss 5 %`, `partition`, `reconfigure to 5 members`, `clock 5 min behind`, `disk, syncs fail`,
  * `upgrade to node:1.3`
  */
-export function faultText({
-  kind,
-  shape,
-  replicas,
-  image,
-  clock,
-  disk,
-}: Pick<FaultEvidence, "kind" | "shape" | "replicas" | "image" | "clock" | "disk">): string {
+export function faultText(
+  fault: Pick<FaultEvidence, "kind" | "shape" | "replicas" | "image" | keyof typeof storedParameters>,
+): string {
+  const { kind, shape, replicas, image } = fault;
   if (image !== undefined) return `${kind} to ${image}:`;
   if (replicas !== undefined) return `${kind} to ${plural(replicas, "member")}`;
-  if (clock !== undefined) return `${kind} ${clockText(clock)}`;
-  if (disk !== undefined) return `${kind}, ${diskText(disk)}`;
-  return shape === undefined || shape.cut ? kind : `${kind} ${shapeText(shape)}`;
+  if (shape !== undefined && !shape.cut) return `${kind} ${shapeText(shape)}`;
+  return faultTraits[kind].label?.(fault, { ms: formatMs, ratio: formatRatio }) ?? kind;
 }
 
-function clockText({ offsetMs, drift }: NonNullable<FaultEvidence["clock"]>): string {
-  return [
-    ...(offsetMs === 0 ? [] : [`${formatMs(Math.abs(offsetMs))} ${offsetMs < 0 ? "behind" : "ahead"}`]),
-    ...(drift === 0 ? [] : [`${formatRatio(Math.abs(drift))} too ${drift < 0 ? "slow" : "fast"}`]),
-  ].join(", ");
-}
-
-function diskText({ sync, writes, hangs }: NonNullable<FaultEvidence["disk"]>): string {
-  if (hangs) return "hangs";
-  const text = (what: string, trouble: string | number): string =>
-    typeof trouble === "number"
-      ? `${what} take ${formatMs(trouble)} longer`
-      : `${what} ${trouble === "full" ? "find no space" : "fail"}`;
-  return [
-    ...(sync === undefined ? [] : [text("syncs", sync)]),
-    ...(writes === undefined ? [] : [text("writes", writes)]),
-  ].join(", ");
-}
-
-/** A shape in words, for links that were not cut. */
+/** Describes the shape of a link that is not cut. */
 function shapeText(shape: LinkShape): string {
   const values = linkAspects.flatMap((aspect) => {
     const asked = aspects[aspect].asked(shape);
@@ -73,12 +50,12 @@ export const askedText = ({ aspect, asked }: LinkOutcome): string =>
   aspect === "cut" ? "cut" : `${aspect} ${rangeText(aspect, asked.least, asked.most)}`;
 
 export function measuredText({ aspect, measured, probes, links }: LinkOutcome): string {
-  if (probes === 0) return "nobody measured it";
+  if (probes === 0) return "not measured";
   if (measured === null) return `nothing could be measured with ${plural(probes, "probe")}`;
   if (aspect === "cut") {
     return measured.least === 1
-      ? `none of ${plural(probes, "probe")} came`
-      : `up to ${formatRatio(1 - measured.least, 1)} of ${plural(probes, "probe")} came`;
+      ? `none of ${plural(probes, "probe")} arrived`
+      : `up to ${formatRatio(1 - measured.least, 1)} of ${plural(probes, "probe")} arrived`;
   }
   const range = rangeText(aspect, measured.least, measured.most);
   const isShare = ["loss", "duplicates", "reordering"].includes(aspect);
@@ -89,14 +66,14 @@ export function measuredText({ aspect, measured, probes, links }: LinkOutcome): 
 export function toleranceText({ aspect, tolerance, probes }: LinkOutcome): string {
   if (aspect === "cut") return "no probe";
   if (tolerance !== null) return `±${aspectText(aspect, tolerance).replace("±", "")}`;
-  return probes === 0 ? "" : `±${formatRatio(linkTolerances.shareOfShare)} and chance`;
+  return probes === 0 ? "" : `±${formatRatio(linkTolerances.shareOfShare)} plus sampling error`;
 }
 
-/** State of a fault's proof: that it happened, and on links as asked for. */
+/** Whether a fault is proved: it was applied, and its links measured as requested. */
 export function proofOf({ applied, measured = [] }: Summary["faults"][number]): { isProved: boolean; text: string } {
   const isOff = measured.some(({ state }) => state === "off");
   const isBlind = measured.length > 0 && measured.every(({ probes }) => probes === 0);
   const isVague = measured.some(({ state }) => state === "unproven");
-  const doubt = isOff ? "not as asked" : isBlind ? "not measured" : isVague ? "too few probes" : undefined;
+  const doubt = isOff ? "not as requested" : isBlind ? "not measured" : isVague ? "too few probes" : undefined;
   return { isProved: applied && doubt === undefined, text: applied ? (doubt ?? "proved") : "not applied" };
 }

@@ -1,0 +1,77 @@
+import { globSync, readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import type { FaultTraits } from "../../../schema/fault-definition.ts";
+import {
+  faultKinds,
+  faultTraits,
+  kindNeeds,
+  memberFaultKinds,
+  usualFaults,
+  volumeFaults,
+} from "../../../schema/faults.ts";
+import { systemNames } from "../../../schema/systems/index.ts";
+
+const name = `"(?:${faultKinds.join("|")})"`;
+const namesAKind = new RegExp(
+  [
+    `[kK]ind [!=]== ${name}|${name} [!=]== [\\w.]*[kK]ind\\b`,
+    `switch \\([\\w.]*[kK]ind\\) \\{[\\s\\S]*?case ${name}`,
+    `\\[\\s*${name}(?:,\\s*${name})+,?\\s*\\]`,
+    `(?:faults|[kK]inds)\\.(?:includes|has)\\(${name}`,
+    `(?:faultTraits|memberFaults|linkFaults)(?:\\.(?:${faultKinds.join("|")})\\b|\\[${name})`,
+  ].join("|"),
+  "g",
+);
+
+test.each([
+  'fault.kind !== "pause"',
+  '"power" === kind',
+  'switch (kind) {\n  case "delay":',
+  'const risky = [\n  "kill",\n  "wipe",\n];',
+  'system.faults.includes("wipe")',
+  "faultTraits.clock.needs",
+])("the check for named kinds detects %j", (code) => {
+  expect(code.match(namesAKind)).not.toBeNull();
+});
+
+test("shared code names no fault kind", () => {
+  // A system may have rules for individual kinds.
+  const ofOneSystem = new RegExp(`^(schema/systems|[a-z]+/(${systemNames().join("|")}))/`);
+  const exceptions = ["analysis/checks/judged.ts", "schema/experiment-problems.ts"];
+  const files = globSync("{analysis,checkers,cli,components,library,schema,stacks,targets,workloads}/**/*.ts").filter(
+    (file) => !ofOneSystem.test(file) && !exceptions.includes(file),
+  );
+  expect(files.length).toBeGreaterThan(200);
+  const found = files.flatMap((file) => {
+    const code = readFileSync(file, "utf8").replaceAll(/\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/.*$|examples: \[.*\]/gm, "");
+    return (code.match(namesAKind) ?? []).map((match) => `${file}: ${match}`);
+  });
+  expect(found).toEqual([]);
+});
+
+test("a definition must state whether the fault can lose data", () => {
+  // @ts-expect-error canLoseData is required
+  ({ done: "stopped", state: "down", back: "up" }) satisfies FaultTraits;
+  expect(faultKinds.filter((kind) => faultTraits[kind].canLoseData).sort()).toEqual(
+    ["clock", "disk", "kill", "memory", "partition", "pause", "power", "upgrade", "wipe"].sort(),
+  );
+  expect(faultKinds.filter((kind) => faultTraits[kind].erases && !faultTraits[kind].canLoseData)).toEqual([]);
+});
+
+test("the lists of kinds follow from their needs", () => {
+  expect(usualFaults).toEqual(["kill", "pause", "slow", "clock", "memory"]);
+  expect(volumeFaults).toEqual(["wipe", "power", "disk"]);
+  expect(faultKinds.filter((kind) => kindNeeds(kind, "agents"))).toEqual(["power", "clock", "disk", "memory"]);
+  expect(faultKinds.filter((kind) => kindNeeds(kind, "privileged-agents"))).toEqual(["power", "memory"]);
+  expect(faultKinds.filter((kind) => kindNeeds(kind, "x86-64"))).toEqual(["clock", "disk"]);
+});
+
+test("every parameter of a member fault is stored, under a name that no other kind uses", () => {
+  for (const kind of memberFaultKinds) {
+    const { fields, stored = {}, plan } = faultTraits[kind];
+    const parameters = Object.keys(fields).filter((field) => field !== "for");
+    if (plan === undefined) expect(Object.keys(stored), kind).toEqual(parameters);
+  }
+  const names = memberFaultKinds.flatMap((kind) => Object.keys(faultTraits[kind].stored ?? {}));
+  expect(names).toEqual([...new Set(names)]);
+});
