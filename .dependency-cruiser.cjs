@@ -38,6 +38,9 @@ const directions = names.map((name, height) => {
   };
 });
 
+/** Imports that load nothing when the importing module is loaded. */
+const onDemand = ["type-only", "dynamic-import"];
+
 module.exports = {
   forbidden: [
     ...directions,
@@ -65,7 +68,7 @@ module.exports = {
     {
       name: "run-time-programs-know-no-pulumi",
       severity: "error",
-      from: { path: "^(workloads|nodes|analysis|schema)/" },
+      from: { path: "^(workloads|nodes|analysis|checkers|schema)/" },
       to: { path: "node_modules/@pulumi/" },
     },
     {
@@ -74,7 +77,37 @@ module.exports = {
       from: { path: "^components/([^/]+)/" },
       to: { path: "^components/[^/]+/", pathNot: "^components/($1|kubernetes|observability|workload)/" },
     },
-    { name: "no-cycles", severity: "error", from: {}, to: { circular: true } },
+    {
+      // Every program loads the list of checkers, so a checker.ts imports the driver and the analysis only on demand.
+      name: "checker-definitions-load-little",
+      severity: "error",
+      from: { path: "^checkers/(index|[^/]+/checker)\\.ts$" },
+      to: { path: "^(analysis|workloads)/|/(record|judge|read)\\.ts$", dependencyTypesNot: onDemand },
+    },
+    {
+      name: "checkers-import-what-they-plug-into",
+      severity: "error",
+      from: { path: "^checkers/" },
+      to: { path: ours, pathNot: "^(schema|analysis|workloads/core|nodes/shared)/" },
+    },
+    {
+      name: "no-cycles-of-types-outside-checkers",
+      severity: "error",
+      from: {},
+      to: { circular: true, viaOnly: { pathNot: "^checkers/" } },
+    },
+    {
+      name: "checkers-do-not-know-each-other",
+      severity: "error",
+      from: { path: "^checkers/([^/]+)/" },
+      to: { path: "^checkers/[^/]+/", pathNot: "^checkers/$1/" },
+    },
+    {
+      name: "no-cycles",
+      severity: "error",
+      from: {},
+      to: { circular: true, viaOnly: { dependencyTypesNot: onDemand } },
+    },
     { name: "resolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
   ],
   options: {

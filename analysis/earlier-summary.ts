@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { violationKinds } from "../checkers/index.ts";
 import { type Summary, summarySchema } from "../schema/summary.ts";
 
 /** The summary of a run folder, or undefined where there is none that can be read. */
@@ -13,11 +14,15 @@ export async function readSummary(runFolder: string): Promise<Summary | undefine
 
 const isDamaged = ({ reasons }: Summary): boolean => reasons.some(({ check }) => check.startsWith("results-"));
 
+/** A violation of such a metric replaces the written objective. */
+const isStrict = (metric: string): boolean =>
+  [...violationKinds().values()].some((kind) => kind.strict && kind.metric === metric);
+
 /** The objectives that the experiment has, without what became of them. */
 const objectivesOf = ({ objectives }: Summary): string =>
   JSON.stringify(
     objectives
-      .filter(({ implied, metric }) => implied === undefined && metric !== "linearizable")
+      .filter(({ implied, metric }) => implied === undefined && !isStrict(metric))
       .map(({ metric, min, max }) => [metric, min, max]),
   );
 
@@ -33,8 +38,11 @@ export function agree(one: Summary, other: Summary): boolean {
   const [first, second] = [one, other].map(({ verdict, reasons, objectives }) =>
     JSON.stringify([
       verdict,
-      reasons.map(({ check }) => check),
-      objectives.filter(({ met }) => !met).map(({ metric }) => metric),
+      reasons.map(({ check }) => check).sort(),
+      objectives
+        .filter(({ met }) => !met)
+        .map(({ metric }) => metric)
+        .sort(),
     ]),
   );
   return first === second;

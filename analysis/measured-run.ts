@@ -1,16 +1,14 @@
+import type { BuiltInChecker, BuiltInJudgement, Violation, ViolationKind } from "../checkers/checker.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import type { LogLine } from "../schema/log-lines.ts";
 import type { Objective } from "../schema/objectives.ts";
 import type { MetricsFile } from "../schema/observed.ts";
 import type { ConductorResult } from "../schema/results.ts";
 import type { RunSpec } from "../schema/run.ts";
-import type { Histories } from "./history/check.ts";
 import type { FaultEffect } from "./metrics/effects.ts";
 import type { RunFailover } from "./metrics/failover.ts";
 import type { Halt } from "./metrics/halt.ts";
 import type { OperationTotals } from "./metrics/merge.ts";
-import type { Replication } from "./metrics/replication.ts";
-import type { Writes } from "./metrics/writes.ts";
 import type { MatchingLines } from "./results/log-lines.ts";
 import type { WorkerData } from "./results/read.ts";
 
@@ -22,6 +20,7 @@ export interface Protocol {
 
 /** A run whose every file is whole, as measured. */
 export interface MeasuredRun extends Protocol {
+  readonly folder: string;
   readonly experiment: Experiment;
   readonly objectives: readonly Objective[];
   readonly workers: readonly WorkerData[];
@@ -42,20 +41,22 @@ export interface MeasuredRun extends Protocol {
   readonly effects: readonly (FaultEffect | null)[];
   /** Undefined where writes got through all along. */
   readonly halt: Halt | undefined;
-  /** Null where replication was not observed. */
-  readonly replication: Replication | null;
-  /** Null where the system does not promise linearizability. */
-  readonly histories: Histories | null;
-  /** Null where replication was not observed, or nothing was to be written. */
-  readonly writes: Writes | null;
 }
 
 /** A run with what its checks and objectives judge. */
 export interface WholeRun extends MeasuredRun {
+  readonly checked: readonly CheckedProperty[];
   /** Value by metric, in its unit; one without a value is absent. */
   readonly metrics: Readonly<Record<string, number>>;
   /** Metrics without a value because it was worse than could be measured, such as a failover without end. */
   readonly unbounded: readonly string[];
   /** Noise floor by metric, in its unit; see noise.ts. */
   readonly noise: Readonly<Record<string, number>>;
+}
+
+/** The judgement of one checker, with its violations compared against the objectives of the experiment. */
+export interface CheckedProperty {
+  readonly checker: Pick<BuiltInChecker, "name" | "title" | "check" | "metrics">;
+  readonly judgement: BuiltInJudgement;
+  readonly violations: readonly (Violation & { readonly rule: ViolationKind; readonly isAllowed: boolean })[];
 }

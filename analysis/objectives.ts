@@ -1,16 +1,14 @@
 import { quantiles } from "../schema/judged-operations.ts";
+import type { PercentileName } from "../schema/metric-names.ts";
 import { parseMetric } from "../schema/metrics.ts";
 import type { Objective } from "../schema/objectives.ts";
 import type { ObjectiveResult } from "../schema/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import type { WholeRun } from "./measured-run.ts";
-import { excessiveLosses } from "./metrics/durability.ts";
 import { worstValue } from "./metrics/expressions.ts";
-import type { LatencyMetric } from "./metrics/measured.ts";
 import { ownValue } from "./metrics/own.ts";
 import { type Metrics, whyEmpty, whyNoRunValue } from "./metrics/run-metrics.ts";
-import { formatMetric, formatMs, formatRatio } from "./report/format.ts";
-import { lossText } from "./report/lost-writes.ts";
+import { formatMetric, formatRatio } from "./report/format.ts";
 
 /** Judges each objective; one without a value is not met, and says why. `run` is null when results are damaged. */
 export function judgeObjectives(
@@ -60,15 +58,6 @@ function whyMissed({ kind, min, max }: Objective, value: number): string | undef
     : undefined;
 }
 
-/** Returns a missed objective for lost or missing writes that no written objective judges. */
-export const impliedLosses = (run: WholeRun): ObjectiveResult[] =>
-  excessiveLosses(run)
-    .filter(({ isImplied }) => isImplied)
-    .map(({ metric, value, found }) => {
-      const reason = `${lossText(found)}; to allow that, add an objective on ${metric}`;
-      return { metric, kind: "count", max: 0, value, met: false, implied: true, reason };
-    });
-
 function whyNoValue(objective: Objective, run: WholeRun | null): string {
   const { metric, promql, log } = objective;
   if (run === null) {
@@ -82,10 +71,9 @@ function whyNoValue(objective: Objective, run: WholeRun | null): string {
   }
   const {
     subject = "",
-    member,
     measure = "",
     percentile,
-    isReplication,
+    checker,
     stage,
   } = parseMetric(metric, systemOf(run.experiment.network)) ?? {};
   if (stage !== undefined) {
@@ -93,13 +81,12 @@ function whyNoValue(objective: Objective, run: WholeRun | null): string {
       ? `too many operations failed during ${stage}`
       : `none was due during ${stage}`;
   }
-  if (subject !== "replication" && percentile !== undefined && run.unbounded.includes(metric)) {
-    return whyNoPercentile({ subject, member, percentile }, run);
+  if (checker !== undefined) return `the checker ${checker.name} returned no value`;
+  const total = run.totals.get(subject);
+  if (total !== undefined && percentile !== undefined && run.unbounded.includes(metric)) {
+    return failedShareText(total.failed / (total.succeeded + total.failed), subject, percentile);
   }
-  if (isReplication) {
-    return whyNotReplicated(subject, member, run);
-  }
-  if (!run.totals.has(subject)) {
+  if (total === undefined) {
     return "no such operation was sent";
   }
   return measure in systemOf(run.experiment.network).times
@@ -107,30 +94,8 @@ function whyNoValue(objective: Objective, run: WholeRun | null): string {
     : "no operation was answered";
 }
 
-/** Says how many operations failed where a percentile falls among them. */
-function whyNoPercentile({ subject, member, percentile }: LatencyMetric, { totals, writes }: WholeRun): string {
-  const ofWrites = member === undefined ? writes : writes?.members[member];
-  const total = totals.get(subject);
-  const share =
-    total === undefined
-      ? (ofWrites?.failed ?? 0) / (ofWrites?.count ?? 1)
-      : total.failed / (total.succeeded + total.failed);
+/** Explains that a percentile has no value because it falls among failed operations. */
+export function failedShareText(share: number, subject: string, percentile: PercentileName): string {
   const allowed = percentile === "max" ? "none" : formatRatio(1 - quantiles[percentile]);
-  const who = member === undefined ? subject : `${subject}.${member}`;
-  return `${formatRatio(share)} of ${who} failed, and ${percentile} allows ${allowed}`;
-}
-
-function whyNotReplicated(subject: string, member: number | undefined, { replication }: WholeRun): string {
-  if (replication === null) {
-    return "replication was not observed";
-  }
-  if (subject === "writes") {
-    return "no write was answered";
-  }
-  if (member !== undefined && !replication.members.some(({ endpoint }) => endpoint.ordinal === member)) {
-    return `there is no member ${member}`;
-  }
-  return replication.all.events === 0
-    ? "no write was acknowledged"
-    : `it is over the deadline of ${formatMs(replication.deadlineMs)}`;
+  return `${formatRatio(share)} of ${subject} failed, and ${percentile} allows ${allowed}`;
 }

@@ -1,4 +1,5 @@
 import { basename, dirname, join, resolve } from "node:path";
+import type { z } from "zod";
 import { servedOperations } from "../schema/judged-operations.ts";
 import type { Objective } from "../schema/objectives.ts";
 import {
@@ -10,14 +11,12 @@ import {
   type Verdict,
 } from "../schema/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
+import { resultOf, runCheckers, withViolations } from "./checkers.ts";
 import { clockDriftMs } from "./checks/clock.ts";
 import { judgeValidity } from "./checks/validity.ts";
 import { agree, readSummary, stands } from "./earlier-summary.ts";
-import { checkHistories } from "./history/check.ts";
-import { historyResult, historySummary } from "./history/words.ts";
 import type { WholeRun } from "./measured-run.ts";
 import { cutsOf } from "./metrics/cut-off.ts";
-import { durabilityOf } from "./metrics/durability.ts";
 import { faultEffects } from "./metrics/effects.ts";
 import { collectWrites, failovers, unknownFailover } from "./metrics/failover.ts";
 import { longestHalt } from "./metrics/halt.ts";
@@ -27,12 +26,10 @@ import { operationTotals } from "./metrics/merge.ts";
 import { noiseFloors } from "./metrics/noise.ts";
 import { referenceOf } from "./metrics/own.ts";
 import { imagesDuring, podChanges, unwantedRestarts } from "./metrics/pod-changes.ts";
-import { nodesOf, replicationOf, replicationSummary } from "./metrics/replication.ts";
 import { dueFrom } from "./metrics/rows.ts";
 import { boundedMetrics, type Metrics, metricsOf } from "./metrics/run-metrics.ts";
 import { failingOperations, failingResults } from "./metrics/success.ts";
-import { writesOf } from "./metrics/writes.ts";
-import { impliedLosses, judgeObjectives } from "./objectives.ts";
+import { judgeObjectives } from "./objectives.ts";
 import { formatMs } from "./report/format.ts";
 import { type RunData, readRun, type WorkerData } from "./results/read.ts";
 import { writeAtomically } from "./write-atomically.ts";
@@ -67,15 +64,22 @@ export async function analyse(runFolder: string): Promise<Analysis> {
 /** Reads and judges a run folder without writing anything. */
 export async function analyseRun(runFolder: string): Promise<Analysis> {
   const data = await readRun(runFolder);
-  const whole = wholeRun(data);
-  const anew = summarySchema.parse(summaryOf(data, whole));
+  const whole = await wholeRun(data);
+  const amended = (whole?.checked ?? []).reduce(
+    (sum, { judgement }) => judgement.amend?.(sum) ?? sum,
+    summarySchema.parse(summaryOf(data, whole)),
+  );
+  const anew = summarySchema.parse(amended);
   const found = await readSummary(runFolder);
   const earlier = found !== undefined && stands(found, anew) ? found : undefined;
-  const summary = earlier === undefined || agree(earlier, anew) ? anew : earlier;
+  const summary =
+    earlier === undefined || agree(earlier, anew)
+      ? anew
+      : { ...(anew.checkers && { checkers: anew.checkers }), ...earlier };
   return { data, whole, summary, anew, isFirst: earlier === undefined };
 }
 
-function wholeRun(data: RunData): WholeRun | null {
+async function wholeRun(data: RunData): Promise<WholeRun | null> {
   const { spec, experiment, conductor, workers } = data;
   if (data.damage.length > 0 || spec === null || experiment === null || conductor === null) {
     return null;
@@ -85,9 +89,8 @@ function wholeRun(data: RunData): WholeRun | null {
     return null;
   }
   const measureFromMs = startAtMs + spec.phases.warmupMs;
-  const { writes, linearizable } = systemOf(experiment.network);
-  const replication = replicationOf(spec, workers);
-  const whole = {
+  const measured = {
+    folder: data.folder,
     spec,
     experiment,
     conductor,
@@ -99,32 +102,30 @@ function wholeRun(data: RunData): WholeRun | null {
     measureFromMs,
     objectives: experiment.objectives,
     totals: operationTotals(workers),
-    ...disturbances({ spec, conductor, workers, replication, measureFromMs }, writes),
-    histories: linearizable ? checkHistories(workers, writes) : null,
-    replication,
-    writes: spec.replication === undefined ? null : writesOf(spec, workers, writes, measureFromMs),
+    ...disturbances({ spec, conductor, workers, measureFromMs }, systemOf(experiment.network).writes),
   };
-  return { ...whole, ...boundedMetrics(metricsOf(whole)), noise: noiseFloors(whole) };
+  const checked = await runCheckers(measured);
+  return { ...measured, checked, ...boundedMetrics(metricsOf(measured, checked)), noise: noiseFloors(measured) };
 }
 
 /** All that is told from writes in the order of their time. */
 function disturbances(
-  run: Pick<WholeRun, "spec" | "conductor" | "workers" | "replication" | "measureFromMs">,
+  run: Pick<WholeRun, "spec" | "conductor" | "workers" | "measureFromMs">,
   writes: readonly string[],
 ): Pick<WholeRun, "failovers" | "effects" | "halt"> {
-  const { spec, workers, replication, measureFromMs } = run;
+  const { spec, workers, measureFromMs } = run;
   const { faults } = run.conductor;
   const judged = collectWrites(workers, servedOperations(Object.keys(spec.operations), writes));
   const halt = longestHalt(dueFrom(judged, measureFromMs));
   const found = failovers(judged, faults, measureFromMs, cutsOf(faults, spec), halt);
   return {
     failovers: found,
-    effects: faultEffects(faults, judged, workers, found, replication),
+    effects: faultEffects(faults, judged, workers, found),
     halt,
   };
 }
 
-function summaryOf(data: RunData, whole: WholeRun | null): Summary {
+function summaryOf(data: RunData, whole: WholeRun | null): z.input<typeof summarySchema> {
   const { spec, experiment, conductor, environment } = data;
   const folder = resolve(data.folder);
   const metrics: Metrics = whole?.metrics ?? {};
@@ -147,11 +148,7 @@ function summaryOf(data: RunData, whole: WholeRun | null): Summary {
     objectives,
     metrics: { ...metrics },
     operations: whole === null ? {} : operationsOf(whole),
-    durability: whole === null ? null : durabilityOf(whole.workers),
-    ...(whole?.histories ? { history: historySummary(whole.histories, whole) } : {}),
-    ...(whole?.replication
-      ? { replication: replicationSummary(whole.replication), nodes: nodesOf(whole.replication, whole.writes) }
-      : {}),
+    ...(whole && { checkers: whole.checked.map(resultOf) }),
     ...(spec &&
       conductor?.members && { members: { pods: conductor.members.pods, changes: podChanges({ spec, conductor }) } }),
     faults: (conductor?.faults ?? []).map((fault, position) => ({
@@ -189,16 +186,13 @@ function disturbanceOf(whole: WholeRun | null, position: number) {
 }
 
 /**
- * Judges the written objectives and the implied ones: no write is lost or missing, histories are linearizable where that is promised,
+ * Judges the written objectives and the implied ones: no checker finds a violation,
  * no member crashes, and, if all others are met, most requests of each operation succeed.
  */
 function judged(objectives: readonly Objective[], whole: WholeRun | null): ObjectiveResult[] {
   const metrics = whole?.metrics ?? {};
-  const implied = whole === null ? [] : [...impliedLosses(whole), ...unwantedRestarts(whole)];
-  const results = [...judgeObjectives(objectives, metrics, whole), ...implied];
-  if (whole?.histories?.violation !== undefined) {
-    return [...results.filter(({ metric }) => metric !== "linearizable"), historyResult(whole.histories, whole)];
-  }
+  const written = judgeObjectives(objectives, metrics, whole);
+  const results = whole === null ? written : withViolations([...written, ...unwantedRestarts(whole)], whole.checked);
   return results.every(({ met }) => met)
     ? [...results, ...failingResults(failingOperations(whole?.totals.keys() ?? [], objectives, metrics), metrics)]
     : results;
@@ -217,18 +211,13 @@ function clockOf({ index, result }: WorkerData): NonNullable<Summary["clocks"]>[
 }
 
 /** Notes for readers of a run whose numbers can be believed. */
-function remarksOn({ experiment, spec, workers }: RunData, whole: WholeRun | null): Reason[] {
+function remarksOn({ experiment, spec }: RunData, whole: WholeRun | null): Reason[] {
   const remarks: Reason[] = [];
   const add = (check: string, text: string, fix: string): void => void remarks.push({ check, text, fix });
   if (experiment?.objectives.length === 0) {
     const text =
       "The experiment has no objectives, so the verdict says only that the run is valid and that most operations succeeded.";
     add("no-objectives", text, "Write what the network must achieve under objectives.");
-  }
-  const overruled = workers.reduce((sum, { result }) => sum + (result.durability?.overruled ?? 0), 0);
-  if (overruled > 0) {
-    const text = `${overruled} acknowledged writes were set aside by the system's own rules for conflicts; they do not count as lost.`;
-    add("overruled-writes", text, "See workloads/<system>/README.md for when that happens.");
   }
   if (spec?.arrival.kind === "closed") {
     const text =

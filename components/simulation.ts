@@ -41,6 +41,8 @@ export interface SimulationArgs {
   readonly deployed?: Deployed;
   /** Text of the connector, for a system that does not come with Orrery. */
   readonly connector?: string;
+  /** The code of the project's own checkers, by file name. */
+  readonly checkers?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -148,6 +150,7 @@ export class Simulation extends pulumi.ComponentResource {
         {
           experiment,
           run: args.run,
+          checkers: args.checkers,
           namespace,
           target,
           network,

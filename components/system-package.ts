@@ -6,6 +6,7 @@ import { addSystem, type Experiment } from "../schema/experiment.ts";
 import { importModule, notLoaded } from "../schema/load.ts";
 import { systemNames } from "../schema/systems/index.ts";
 import type { NetworkComponent } from "./network-component.ts";
+import { registerChecker } from "./workload/project-checkers.ts";
 
 /** A system that does not come with Orrery: its definition, and the places of its two other modules. */
 export interface SystemPackage {
@@ -19,6 +20,8 @@ export interface SystemPackage {
 /** The default export of a project's `orrery.config.ts`. */
 export interface OrreryConfig {
   readonly systems?: readonly SystemPackage[];
+  /** Modules whose default export is a checker. */
+  readonly checkers?: readonly URL[];
 }
 
 const packages = new Map<string, SystemPackage>();
@@ -42,10 +45,11 @@ const configSchema = z.strictObject({
       }),
     )
     .default([]),
+  checkers: z.array(url).default([]),
 });
 
 /**
- * Makes the systems known that an `orrery.config.ts` lists.
+ * Registers the systems and checkers that an `orrery.config.ts` lists.
  *
  * @throws InputError when the file cannot be loaded, or lists what is no system
  */
@@ -66,6 +70,7 @@ export async function loadConfig(file: string): Promise<void> {
     }
     packages.set(system, entry);
   }
+  for (const module of config.data.default.checkers) await registerChecker(module);
 }
 
 /** The package of a system that does not come with Orrery. */

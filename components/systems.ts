@@ -24,6 +24,7 @@ import { QuorumNetwork } from "./quorum/quorum.ts";
 import { quorumData } from "./quorum/quorum-plan.ts";
 import { packagedComponent, packageOf } from "./system-package.ts";
 import { bundleConnector, packagedConnector } from "./workload/packaged-connector.ts";
+import { bundleCheckers } from "./workload/project-checkers.ts";
 import type { RunPlace } from "./workload/run-spec.ts";
 
 /** The component of each system. Adding a system is an entry here and a line in schema/systems/index.ts. */
@@ -65,13 +66,15 @@ function componentOf({ network }: Experiment): NetworkComponent<Experiment> {
 }
 
 /**
- * The connector of a system that does not come with Orrery, as {@link createNetwork} takes it.
+ * Bundles the project's code that runs in the drivers: its checkers, and the connector of a system that does not come with Orrery.
  *
- * @throws InputError when drivers cannot be given it
+ * @throws InputError if the code cannot be sent to the drivers
  */
-export async function connectorOf({ network }: Experiment): Promise<{ readonly connector?: string }> {
-  const packaged = packageOf(network.system);
-  return packaged === undefined ? {} : { connector: bundleConnector(packaged.connector) };
+export async function connectorOf(
+  experiment: Experiment,
+): Promise<{ readonly connector?: string; readonly checkers: Record<string, string> }> {
+  const packaged = packageOf(experiment.network.system);
+  return { ...(packaged && { connector: bundleConnector(packaged.connector) }), checkers: bundleCheckers(experiment) };
 }
 
 /**

@@ -127,8 +127,8 @@ export const images = {
     base: "base",
     parts: [
       { kind: "node", to: "usr/local/bin/node" },
-      { kind: "npm", importedBy: ["workloads", "schema"], to: "app/node_modules" },
-      ...files("workloads", "nodes/shared", "schema", "package.json"),
+      { kind: "npm", importedBy: ["workloads", "checkers", "schema"], to: "app/node_modules" },
+      ...files("workloads", "checkers", "nodes/shared", "schema", "package.json"),
     ],
   },
   dht: {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { metricKinds } from "./metrics.ts";
+import { metricKinds } from "./metric-names.ts";
 import { reasonSchema } from "./summary.ts";
 
 /** Version of comparison.json; fields are only ever added to it. */

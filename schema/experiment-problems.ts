@@ -1,3 +1,4 @@
+import { checkersOf } from "../checkers/index.ts";
 import { actionProblems, changesOfNumber } from "./actions.ts";
 import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
@@ -22,7 +23,6 @@ export function crossFieldProblems(experiment: Experiment): Problem[] {
     ...faults.flatMap((fault, index) => [
       ...timeProblems(occurrences(fault).at(-1) ?? fault, `faults[${index}]`, workload.phases),
       ...eventProblems(fault, index, system, workload),
-      ...clockProblems(fault, experiment, `faults[${index}]`),
       ...targetProblems(experiment, system, index),
     ]),
     ...actionProblems({ network, actions, members: system.members(network), resizable: system.resizable }),
@@ -32,7 +32,8 @@ export function crossFieldProblems(experiment: Experiment): Problem[] {
     ...(network.links === undefined ? [] : linkProblems("all", membersOf(experiment, system), "network.links")),
     ...meetingProblems(faults, system.members(network)),
     ...objectiveProblems(experiment, system),
-    ...observeProblems(experiment, system),
+    ...checkersOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),
+    ...observeProblems(experiment),
     ...logProblems(experiment),
   ];
   return findings.map(toProblem);
@@ -100,17 +101,9 @@ function eventProblems(
   );
 }
 
-/** Refuses wrong clocks where members tell by them when a write reached them. */
-function clockProblems({ kind }: Fault, { observe }: Experiment, path: string): Finding[] {
-  const rule = "members tell by their own clocks when a write reached them, which observe.replication relies on.";
-  const fix = [{ [path]: null }, "follow writes in a run of its own"];
-  return found(kind === "clock" && observe.replication !== undefined && { path, rule, fix });
-}
-
 /** Refuses measurements at all members, and of links between them, where members come and go. */
-function measuredMemberProblems({ network, faults, actions, observe }: Experiment): Finding[] {
+function measuredMemberProblems({ network, faults, actions }: Experiment): Finding[] {
   const measured = [
-    ...(observe.replication === undefined ? [] : ["observe.replication"]),
     ...(network.links === undefined ? [] : ["network.links"]),
     ...faults.flatMap((fault, index) => ("links" in fault ? `faults[${index}]` : [])),
   ];
@@ -138,14 +131,8 @@ function targetProblems(experiment: Experiment, system: AnySystem, index: number
   return [...memberProblems(fault.target, network, `${place}.target`), ...(own ?? [])];
 }
 
-const observeProblems = ({ observe }: Experiment, system: AnySystem): Finding[] =>
+const observeProblems = ({ observe }: Experiment): Finding[] =>
   found(
-    observe.replication !== undefined &&
-      system.judged?.replication?.length === 0 && {
-        path: "observe.replication",
-        rule: `members of a ${system.title} do not tell what reaches them, so writes cannot be followed.`,
-        fix: { "observe.replication": null },
-      },
     ...(["goose", "grafana"] as const).map(
       (name) =>
         observe[name] &&

@@ -1,4 +1,5 @@
-import { type PercentileName, parseMetric } from "./metrics.ts";
+import type { PercentileName } from "./metric-names.ts";
+import { parseMetric, restrictedOperations } from "./metrics.ts";
 import type { AnySystem } from "./systems/index.ts";
 
 /** The least that a run must have for its objectives to be judged. It is asked of the file, and again of the run. */
@@ -43,14 +44,9 @@ export function servedOperations(sent: readonly string[], writes: readonly strin
  * @param sent Operations of the load.
  */
 export function judgedOperations(metric: string, system: AnySystem, sent: readonly string[]): readonly string[] {
-  const { writes, judged } = system;
-  if (metric === "lost_writes" || metric === "linearizable") return judged?.[metric] ?? sent;
-  if (metric === "missing_writes") return judged?.missing_writes ?? judged?.lost_writes ?? sent;
-  if (metric === "halt" || metric === "failover") return servedOperations(sent, writes);
-  const { subject = "", measure, isReplication, own } = parseMetric(metric, system) ?? {};
-  if (isReplication) {
-    const isOfAnswers = subject === "writes" && measure !== "persisted_ratio";
-    return isOfAnswers ? writes : (judged?.replication ?? writes);
-  }
-  return own?.operations ?? (system.operations.includes(subject) ? [subject] : sent);
+  if (metric === "halt" || metric === "failover") return servedOperations(sent, system.writes);
+  const restricted = restrictedOperations(metric, system);
+  if (restricted !== undefined) return restricted;
+  const { subject = "", definition } = parseMetric(metric, system) ?? {};
+  return definition?.operations ?? (system.operations.includes(subject) ? [subject] : sent);
 }

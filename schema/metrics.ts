@@ -1,29 +1,27 @@
-/** Kinds of a metric's numbers, which decide how bounds are written and resolved; `value` is a number of somebody else's. */
-export const metricKinds = ["duration", "ratio", "rate", "count", "value"] as const;
-export type MetricKind = (typeof metricKinds)[number];
+import type { BuiltInChecker } from "../checkers/checker.ts";
+import { builtInCheckers, type CheckedSystem, checkersOf } from "../checkers/index.ts";
+import type { MetricKind, PercentileName } from "./metric-names.ts";
+import { anyPercentile, splitMetric } from "./metric-names.ts";
 
-export const percentileNames = ["p50", "p90", "p95", "p99", "p999", "max"] as const;
-export type PercentileName = (typeof percentileNames)[number];
-
-interface RunMetric {
-  readonly kind: MetricKind;
-  /** Its meaning, for docs/results.md. */
+/** A metric of the whole run. */
+export interface MetricDefinition extends Omit<SystemMetric, "merge">, Partial<Pick<SystemMetric, "merge">> {
+  /** The meaning of the metric, for the documentation. */
   readonly text: string;
-  /** It has a value only where there is a fault or an action. */
-  readonly ofFaults?: true;
-  /** Smaller values cannot be told from this one when runs are compared. */
+  /** A comparison of runs cannot distinguish smaller values from this one. */
   readonly floor?: number;
+  /** The metric includes the warm-up. */
+  readonly includesWarmup?: true;
+  /** The metric is one of the key figures of a run, under this name. */
+  readonly keyFigure?: { readonly name: string; readonly hidesZero?: true };
 }
 
 /** Metrics of the whole run, whatever the system; analysis/metrics/run-metrics.ts says how each gets its value. */
-const runMetrics: Readonly<Record<string, RunMetric>> = {
+const runMetrics: Readonly<Record<string, MetricDefinition>> = {
   success_ratio: { kind: "ratio", text: "operations that succeeded / operations that were due" },
   achieved_ratio: {
     kind: "ratio",
     text: "successful answers that came in the measure phase / operations that were due in it",
   },
-  lost_writes: { kind: "count", text: "acknowledged writes that were read back and that no member had" },
-  missing_writes: { kind: "count", text: "those that some members had and others lacked" },
   restarts: { kind: "count", text: "times that a member's program ended by itself" },
   failover: {
     kind: "duration",
@@ -42,12 +40,6 @@ const runMetrics: Readonly<Record<string, RunMetric>> = {
     text: "longest time in which writes were due and none was acknowledged; 0 if shorter than 5 s or than five times the usual wait",
     floor: 5_000,
   },
-  persisted_ratio: {
-    kind: "ratio",
-    text: "acknowledged writes that showed at the member that acknowledged them / all of them; `writes.persisted_ratio` / all answered writes",
-  },
-  replicated_ratio: { kind: "ratio", text: "acknowledged writes that every member had by the deadline / all of them" },
-  linearizable: { kind: "ratio", text: "keys whose reads fit their writes / keys that were read; warm-up included" },
 };
 
 /** Metrics and what they are, for docs/results.md. */
@@ -55,16 +47,13 @@ export const metricTexts: Readonly<Record<string, string>> = {
   "<operation>.latency": "from when the operation was due until its answer",
   "<operation>.inclusion": "the same until the driver saw a block with it",
   "<operation>.rate": "successful answers that came in the measure phase, per second, whenever they were due",
-  "replication.<percentile>":
-    "from the acknowledgement until all members had the write; `replication.majority`: most of them, `replication.<member>`: one",
-  "writes[.<member>].…": "the same figures of all writes together, or of those that one member answered",
-  "writes.balance": "lowest rate of a member / the highest",
-  ...Object.fromEntries(Object.entries(runMetrics).map(([name, { text }]) => [name, text])),
+  ...Object.assign({}, ...builtInCheckers.map(({ metricFamily }) => metricFamily?.texts)),
+  ...Object.fromEntries(
+    [runMetrics, ...builtInCheckers.map(({ metrics }) => metrics)].flatMap((metrics) =>
+      Object.entries(metrics).map(([name, { text }]) => [name, text]),
+    ),
+  ),
 };
-
-/** The definition of a metric of the whole run that every system can have. */
-export const runMetricOf = (name: string): RunMetric | undefined =>
-  Object.hasOwn(runMetrics, name) ? runMetrics[name] : undefined;
 
 /** A metric of the whole run that one system has and others have not. */
 export interface SystemMetric {
@@ -96,9 +85,11 @@ export interface SystemMetric {
 }
 
 /** The parts of a system's definition that its metrics follow from. */
-export interface MeasuredSystem {
+export interface MeasuredSystem extends CheckedSystem {
   /** Operations its connector offers; none where experiments describe their own. */
   readonly operations: readonly string[];
+  /** The operations that change state. */
+  readonly writes?: readonly string[];
   /** Metrics of the whole run that only this system has, by name. */
   readonly metrics: Readonly<Record<string, SystemMetric>>;
   /**
@@ -106,37 +97,24 @@ export interface MeasuredSystem {
    * metrics `<operation>.inclusion.<percentile>`.
    */
   readonly times: Readonly<Record<string, readonly string[]>>;
-  /**
-   * It promises that operations on a key seem to take effect one after the other, each between its call and its answer. Then
-   * every run is checked for it: its connector tells keys and values, and gives each worker keys of its own, since only the
-   * times of one worker are by one clock. The metric `linearizable` is the share of keys that kept the promise, in the whole
-   * run. Absent: no such promise.
-   */
-  readonly linearizable?: true;
-  /**
-   * The operations that these metrics judge: writes that are read back, and read back from each member; reads that are promised
-   * the latest value; and writes that members' feeds tell of. With none of them the system cannot be measured for it. Absent: any
-   * operation, or any write; for `missing_writes` those of `lost_writes`.
-   */
-  readonly judged?: Readonly<
-    Partial<Record<"lost_writes" | "missing_writes" | "linearizable" | "replication", readonly string[]>>
-  >;
 }
 
 /** A metric's name, taken apart. */
 export interface Metric {
   readonly kind: MetricKind;
-  /** An operation, `writes`, `replication`, or the name of a metric of the whole run. */
+  /** An operation, the subject of a checker's family of metrics, or the name of a metric of the whole run. */
   readonly subject: string;
-  /** It has a value only where replication is observed. */
-  readonly isReplication: boolean;
+  /** The checker that computes the metric. */
+  readonly checker?: BuiltInChecker | undefined;
+  /** The definition of a metric of the whole run. */
+  readonly definition?: Partial<MetricDefinition> | undefined;
   /** Ordinal of the one member that it is of. */
   readonly member?: number | undefined;
   /** The quantity that is measured of an operation or of writes: `rate`, `success_ratio`, `latency`, or another time. */
   readonly measure?: string | undefined;
   readonly percentile?: PercentileName | undefined;
-  /** The definition of a metric that only this system has. */
-  readonly own?: SystemMetric | undefined;
+  /** The same definition if connectors measure the metric. */
+  readonly own?: (Partial<MetricDefinition> & Pick<SystemMetric, "kind">) | undefined;
   /** Parts of the network that a metric of the system's own is of. */
   readonly scopes: readonly string[];
   /** Name of the stages of the load that it is of. */
@@ -146,105 +124,83 @@ export interface Metric {
 /** Name of a metric, or of an expression, where only the stages of this name are judged. */
 export const inStage = (metric: string, stage: string): string => `${metric} during ${stage}`;
 
-/** Takes the name of a metric apart; undefined where the system has no such metric. */
-export function parseMetric(name: string, system: MeasuredSystem): Metric | undefined {
+/** Parses the name of a metric. Returns undefined if the system has no such metric. */
+export function parseMetric(name: string, system: MeasuredSystem, checkers = checkersOf(system)): Metric | undefined {
   const [whole = name, stage] = name.split(" during ");
-  const metric = runMetric(whole, system) ?? partMetric(whole, system);
+  const metric = runMetric(whole, system, checkers) ?? familyMetric(whole, checkers) ?? operationMetric(whole, system);
   if (stage === undefined || metric === undefined) return metric;
-  const { subject, measure = "", isReplication } = metric;
-  const hasStages = subject === "success_ratio" || (!isReplication && stagedMeasures.includes(measure));
+  const { subject, measure = "", checker } = metric;
+  const hasStages = subject === "success_ratio" || (checker === undefined && stagedMeasures.includes(measure));
   return hasStages ? { ...metric, stage } : undefined;
 }
 
 /** Measures of an operation that are known of each single one. */
 const stagedMeasures = ["latency", "rate", "success_ratio"];
 
-/** Names of the general metrics of the whole run that a system can have. */
-const generalNames = ({ linearizable }: MeasuredSystem): string[] =>
-  Object.keys(runMetrics).filter((name) => name !== "linearizable" || linearizable);
+const entryOf = <Value>(record: Readonly<Record<string, Value>>, key: string): Value | undefined =>
+  Object.hasOwn(record, key) ? record[key] : undefined;
 
-const isOfReplication = (name: string): boolean => name === "persisted_ratio" || name === "replicated_ratio";
-
-/** A metric of the whole run; those of one system can be of parts of the network. */
-function runMetric(name: string, system: MeasuredSystem): Metric | undefined {
+/** Parses a metric of the whole run, which may be restricted to parts of the network. */
+function runMetric(name: string, system: MeasuredSystem, checkers: readonly BuiltInChecker[]): Metric | undefined {
   const [subject = "", ...scopes] = name.split(".");
-  const own = Object.hasOwn(system.metrics, subject) ? system.metrics[subject] : undefined;
-  const kind = own?.kind ?? (generalNames(system).includes(subject) ? runMetricOf(subject)?.kind : undefined);
-  const isReplication = isOfReplication(subject);
-  return kind !== undefined && scopes.length <= 2 && scopes.every((scope) => own?.scopes?.includes(scope))
-    ? { kind, subject, isReplication, own, scopes }
-    : undefined;
+  const ofSystem = entryOf(system.metrics, subject);
+  const checker = ofSystem === undefined ? checkers.find(({ metrics }) => Object.hasOwn(metrics, subject)) : undefined;
+  const definition = ofSystem ?? entryOf(checker?.metrics ?? runMetrics, subject);
+  if (definition === undefined || scopes.length > 2 || !scopes.every((scope) => definition.scopes?.includes(scope)))
+    return undefined;
+  return { kind: definition.kind, subject, checker, definition, own: definition.merge && definition, scopes };
 }
 
-const partForm = new RegExp(
-  `^(?<subject>[^.]+)(\\.(?<ordinal>0|[1-9]\\d{0,3}))?(\\.(?<measure>\\w+))??(\\.(?<last>${percentileNames.join("|")}))?$`,
-);
+function familyMetric(name: string, checkers: readonly BuiltInChecker[]): Metric | undefined {
+  return checkers.flatMap((checker) => {
+    const metric = checker.metricFamily?.parse(name);
+    return metric === undefined ? [] : { ...metric, checker };
+  })[0];
+}
 
-/**
- * A metric of an operation, of writes or of their replication.
- *
- * - `<operation>.rate` is answered well per second; `<operation>.latency.<percentile>` counts from the intended send time.
- * - `replication[.<majority|ordinal>].<percentile>`: time from a write's acknowledgement until it shows at every member, at a
- *   majority or at one member.
- * - `writes[.<ordinal>].…`: all writes together, or those that one member answered. Their `persisted_ratio` is of all that
- *   were answered, well or badly; `writes.balance` is the lowest rate of a member by the highest.
- */
-function partMetric(name: string, { operations, times }: MeasuredSystem): Metric | undefined {
-  const { subject = "", ordinal, measure = "", last } = partForm.exec(name)?.groups ?? {};
-  const percentile = percentileNames.find((known) => known === last);
-  const isOfAll = ordinal === undefined;
-  const isReplicationTime = percentile !== undefined && (measure === "" || (measure === "majority" && isOfAll));
-  const isOfWrites =
-    percentile === undefined
-      ? ["rate", "success_ratio", "persisted_ratio"].includes(measure) || (measure === "balance" && isOfAll)
-      : measure === "latency";
-  const isReplication = (subject === "replication" && isReplicationTime) || (subject === "writes" && isOfWrites);
+/** Parses `<operation>.rate`, `<operation>.success_ratio` and `<operation>.<latency or another time>.<percentile>`. */
+function operationMetric(name: string, { operations, times }: MeasuredSystem): Metric | undefined {
+  const metric = splitMetric(name);
+  const { subject, member, measure, percentile } = metric;
   const measures = percentile === undefined ? ["rate", "success_ratio"] : ["latency", ...timesOf(subject, times)];
-  if (!isReplication && !(isOfAll && operations.includes(subject) && measures.includes(measure))) {
-    return undefined;
-  }
-  const kind = percentile !== undefined ? "duration" : measure === "rate" ? "rate" : "ratio";
-  const member = isOfAll ? undefined : Number(ordinal);
-  return { kind, subject, isReplication, member, measure, percentile, scopes: [] };
+  return member === undefined && operations.includes(subject) && measures.includes(measure) ? metric : undefined;
 }
 
 /** Names of the times that an operation has besides its latency. */
 const timesOf = (operation: string, times: MeasuredSystem["times"]): string[] =>
   Object.keys(times).filter((time) => times[time]?.includes(operation));
 
-/** Names of all metrics of the whole run. */
-export const runMetricNames = (system: MeasuredSystem): string[] => [
-  ...new Set([...generalNames(system), ...Object.keys(system.metrics)]),
-];
+/** Returns all metrics of the whole run that a system can have, by name. */
+export const runMetricsOf = (
+  system: MeasuredSystem,
+  checkers = checkersOf(system),
+): Readonly<Record<string, SystemMetric | MetricDefinition>> =>
+  Object.assign({}, runMetrics, ...checkers.map(({ metrics }) => metrics), system.metrics);
 
-/** Every metric that a system can be measured for, written short, for messages. */
+/** Returns the operations that a system lets a metric judge, or undefined if nothing restricts them. */
+export function restrictedOperations(name: string, system: MeasuredSystem): readonly string[] | undefined {
+  const metric = parseMetric(name, system);
+  const judged: Readonly<Record<string, readonly string[]>> = system.judged ?? {};
+  return metric?.checker?.judgedOperations?.(metric, system) ?? entryOf(judged, name);
+}
+
+/** Returns the short forms of all metrics that a system can have, for messages. */
 export function metricForms(system: MeasuredSystem): string[] {
-  const { operations, judged = {} } = system;
-  const isFollowed = judged.replication?.length !== 0;
-  const { lost_writes, missing_writes = lost_writes } = judged;
-  const impossible = new Set(
-    Object.entries({ lost_writes, missing_writes }).flatMap(([name, of]) => (of?.length === 0 ? name : [])),
-  );
-  const general = generalNames(system).filter(
-    (name) => (isFollowed || !isOfReplication(name)) && !impossible.has(name),
-  );
+  const { operations } = system;
+  const isPossible = (name: string): boolean => restrictedOperations(name, system)?.length !== 0;
+  const checkers = checkersOf(system).filter(({ name }) => isPossible(name));
   const operation = `<${operations.join("|")}>`;
   const times = { latency: operations, ...system.times };
   return [
-    ...general,
-    ...Object.entries(system.metrics).map(([name, { scopes }]) => {
-      const scope = scopes?.every((one) => /^\d+$/.test(one)) ? "ordinal" : scopes?.join("|");
-      return scope === undefined ? name : `${name}[.<${scope}>[.<${scope}>]]`;
-    }),
+    ...Object.entries(runMetricsOf(system, checkers))
+      .filter(([name]) => isPossible(name))
+      .map(([name, { scopes }]) => {
+        const scope = scopes?.every((one) => /^\d+$/.test(one)) ? "ordinal" : scopes?.join("|");
+        return scope === undefined ? name : `${name}[.<${scope}>[.<${scope}>]]`;
+      }),
     `${operation}.success_ratio`,
     `${operation}.rate`,
-    ...Object.entries(times).map(([name, of]) => `<${of.join("|")}>.${name}.<${percentileNames.join("|")}>`),
-    ...(isFollowed
-      ? [
-          `replication[.<majority|ordinal>].<${percentileNames.join("|")}>`,
-          `writes[.<ordinal>].<rate|success_ratio|persisted_ratio|latency.<${percentileNames.join("|")}>>`,
-          "writes.balance",
-        ]
-      : []),
+    ...Object.entries(times).map(([name, of]) => `<${of.join("|")}>.${name}.${anyPercentile}`),
+    ...checkers.flatMap(({ metricFamily }) => metricFamily?.forms ?? []),
   ];
 }

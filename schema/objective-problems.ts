@@ -1,4 +1,3 @@
-import { changesOfNumber } from "./actions.ts";
 import type { Edit } from "./errors.ts";
 import { type ExpectedOperations, expectedOperations, leastOf, mostOf } from "./expected-load.ts";
 import type { Experiment } from "./experiment.ts";
@@ -7,8 +6,8 @@ import { sampleOf } from "./field-advice.ts";
 import { type Finding, orMore } from "./fixes.ts";
 import { nodesAt, writtenJsonSchema } from "./json-schema.ts";
 import { failoverNeeds, judgedOperations, operationsNeeded, servedOperations } from "./judged-operations.ts";
-import { writesNeeded } from "./loss-sample.ts";
-import { type PercentileName, parseMetric, percentileNames, runMetricOf } from "./metrics.ts";
+import { type PercentileName, percentileNames } from "./metric-names.ts";
+import { parseMetric } from "./metrics.ts";
 import type { Objective } from "./objectives.ts";
 import { evaluationMs } from "./observed.ts";
 import { lengthOf, levelsOf, type Stretch, stretchesOf } from "./schedule.ts";
@@ -111,33 +110,18 @@ const placed = (
 
 /** Reasons why the run would have nothing to judge: something that nobody asks for, sends or does. */
 function missingProblems(experiment: Experiment, system: AnySystem, { metric, place }: Placed): Advice[] {
-  const { network, workload, faults, actions, observe } = experiment;
+  const { network, workload, faults, actions } = experiment;
   const sent = Object.keys(workload.operations);
   const judged = judgedOperations(metric, system, sent);
   const drop = { [place]: null };
-  if (judged.length === 0 && /^(lost|missing)_writes$/.test(metric) && system.described !== undefined) {
-    return [
-      {
-        rule: `${metric} needs an operation that writes, and one that reads; the load need not have the latter.`,
-        fix: [drop, "describe them with `writes` and `reads`"],
-      },
-    ];
-  }
+  const parsed = parseMetric(metric, system);
+  const ofChecker = parsed?.checker?.objectiveProblem?.(parsed, place, experiment, system);
+  if (ofChecker !== undefined) return [ofChecker];
   if (judged.length === 0) {
     return [{ rule: `${metric} cannot be measured in a ${system.title}.`, fix: drop }];
   }
-  const { subject: name = "", scopes = [], isReplication, member, own } = parseMetric(metric, system) ?? {};
-  if (isReplication && observe.replication === undefined) {
-    return [
-      {
-        rule: `replication is not observed, so ${metric} would have no value.`,
-        // actions change the members whom it would be observed at
-        fix: [...(changesOfNumber(actions).length > 0 ? [] : [{ "observe.replication": { deadline: "10s" } }]), drop],
-      },
-    ];
-  }
-  const isOfFaults = (own ?? runMetricOf(metric))?.ofFaults === true;
-  if (isOfFaults && faults.length + actions.length === 0) {
+  const { subject: name = "", scopes = [], member, own, definition } = parsed ?? {};
+  if (definition?.ofFaults && faults.length + actions.length === 0) {
     const faults = [{ at: `${workload.phases.measure / 2}ms`, kind: "kill", target: { ordinals: [0] } }];
     return [{ rule: `no fault is planned, so ${metric} would have no value.`, fix: [{ faults }, drop] }];
   }
@@ -185,34 +169,39 @@ interface FewOperations {
 
 function fewOperations(experiment: Experiment, system: AnySystem, objective: Placed): FewOperations | undefined {
   const { metric } = objective;
-  const isOfLosses = /^(lost|missing)_writes$/.test(metric);
+  const neededOf = parseMetric(metric, system)?.checker?.operationsNeeded;
   const { needed, expected, remedies } =
-    (isOfLosses
-      ? readBack(experiment, system, objective)
+    (neededOf !== undefined
+      ? overWholeRun(experiment, system, objective, neededOf)
       : metric === "failover"
         ? beforeFault(experiment, system)
         : underPercentile(experiment, system, objective)) ?? {};
   if (needed === undefined || expected === undefined || remedies === undefined || leastOf(expected) >= needed) {
     return undefined;
   }
-  const isSure = mostOf(expected) < needed && !isOfLosses; // older versions took such files
+  const isSure = mostOf(expected) < needed && neededOf === undefined; // older versions accepted such files
   const isAnswered = "users" in experiment.workload.arrival; // how fast, nobody knows
   if (isAnswered && !isSure) return undefined;
   const count = `${isAnswered ? "at most" : "about"} ${formatCount(expected.count)}`;
-  const what = metric === "failover" ? "operations before the first fault" : isOfLosses ? "writes" : "operations";
+  const what = metric === "failover" ? "operations before the first fault" : neededOf ? "writes" : "operations";
   const rule = `it needs ${formatCount(needed)} ${what}, and the load has ${count}${isSure ? "" : ", which may be too few"}.`;
   const edits = remedies(expected.factorFor(needed));
   return { isSure, advice: { rule, fix: edits.length > 0 ? edits : { [objective.place]: null } } };
 }
 
-/** Writes of which enough are read back to show a loss. */
-function readBack(experiment: Experiment, system: AnySystem, { metric }: Placed): Sample | undefined {
-  const { operations, phases, parameters } = experiment.workload;
+/** The operations of the whole run, of which a checker needs a certain number. */
+function overWholeRun(
+  experiment: Experiment,
+  system: AnySystem,
+  { metric }: Placed,
+  neededOf: (expected: number, experiment: Experiment) => number,
+): Sample {
+  const { operations, phases } = experiment.workload;
   const names = judgedOperations(metric, system, Object.keys(operations));
   const lastsMs = phases.warmup + phases.measure;
   const expected = expectedOperations(experiment, system, names, [{ fromMs: 0, toMs: lastsMs }]);
   return {
-    needed: writesNeeded(expected?.count ?? 0, "keys" in parameters ? parameters.keys : undefined),
+    needed: neededOf(expected?.count ?? 0, experiment),
     expected,
     remedies: (factor) => [
       ...longerPhase("measure", factor * lastsMs - phases.warmup),

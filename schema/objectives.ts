@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { Sample } from "./fixes.ts";
 import { logMetric, logPattern } from "./log-lines.ts";
-import { inStage, type MeasuredSystem, type MetricKind, metricForms, parseMetric, runMetricNames } from "./metrics.ts";
+import type { MetricKind } from "./metric-names.ts";
+import { inStage, type MeasuredSystem, metricForms, parseMetric, runMetricsOf } from "./metrics.ts";
 import { promqlSchema } from "./promql.ts";
 import { parseDuration, parseRate } from "./units.ts";
 
@@ -50,7 +51,7 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
         .optional()
         .meta({
           description: "What is judged.",
-          examples: [...runMetricNames(system), `${system.operations[0]}.latency.p99`],
+          examples: [...Object.keys(runMetricsOf(system)), `${system.operations[0]}.latency.p99`],
         }),
       promql: promqlSchema.optional().meta({
         description:

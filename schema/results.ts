@@ -52,29 +52,6 @@ export const eventColumns = [
   },
 ] as const;
 
-/**
- * Columns of `replication.parquet`; times as in `events.parquet`, all of one row by one clock. `state`: `seen`;
- * `missing`, not seen within the deadline by a feed that told everything; `unknown`, not seen, but it may have been
- * missed.
- */
-export const replicationColumns = [
-  { name: "worker", type: "INT32", nullable: false, description: "index of the worker that wrote and watched" },
-  { name: "phase", type: "STRING", nullable: false, description: "phase of the intended time: warmup or measure" },
-  { name: "event", type: "STRING", nullable: false, description: "name of the write, the same at every member" },
-  { name: "accepted_by", type: "INT32", nullable: false, description: "ordinal of the member that acknowledged it" },
-  { name: "sent_us", type: "INT64", nullable: false, description: "when the write was sent" },
-  { name: "accepted_us", type: "INT64", nullable: false, description: "when its acknowledgement arrived" },
-  { name: "member", type: "INT32", nullable: false, description: "ordinal of the member looked at" },
-  {
-    name: "not_before_us",
-    type: "INT64",
-    nullable: true,
-    description: "when it was known not to be there yet, if the moment it showed is uncertain; else null",
-  },
-  { name: "seen_us", type: "INT64", nullable: true, description: "when it showed at the member; null if not seen" },
-  { name: "state", type: "STRING", nullable: false, description: "seen, missing or unknown" },
-] as const;
-
 /** An HDR histogram, V2 compressed and base64 (hdr-histogram-js `encodeIntoCompressedBase64`), values in µs. */
 const histogram = z.base64();
 
@@ -269,7 +246,10 @@ export const workerResultSchema = z.strictObject({
       overruled: z.int().min(0).optional(),
       examples: z.array(lostWriteSchema),
     })
-    .nullable(),
+    .nullable()
+    .default(null),
+  /** The observations of the project's own checkers, by checker name. */
+  observations: z.record(z.string(), z.json()).optional(),
   /** Absent where replication was not observed. */
   replication: replicationResultSchema.optional(),
   /** Metrics that only this system has; absent where it has none. */

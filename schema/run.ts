@@ -177,6 +177,8 @@ export const runSpecSchema = z.strictObject({
   memberAgents: z.strictObject({ host: z.string(), port: z.int().min(1).max(65_535) }).optional(),
   /** Acknowledged writes are followed to every member; absent where they are not. */
   replication: z.strictObject({ deadlineMs: z.number().positive() }).optional(),
+  /** The names of the project's own checkers that judge this run. */
+  checkers: z.array(z.string()).optional(),
   /** Lines that members write are kept, up to so many bytes; absent where they are not. */
   logs: z.strictObject({ limitBytes: z.int().positive() }).optional(),
   conductorUrl: z.url(),
@@ -353,3 +355,6 @@ export type RunStatus = z.output<typeof runStatusSchema>;
 export const fileListSchema = z.strictObject({
   files: z.array(z.strictObject({ path: z.string(), bytes: z.int(), sha256: z.string() })),
 });
+
+/** The file next to spec.json that holds the code of a project's own checker, if the checker records anything. */
+export const checkerFile = (name: string): string => `checker-${name}.mjs`;

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { failureGroupSchema } from "./failures.ts";
 import { linkAspects } from "./links.ts";
 import { podRecordSchema } from "./member-pods.ts";
-import { metricKinds, percentileNames } from "./metrics.ts";
+import { metricKinds, percentileNames } from "./metric-names.ts";
 import { environmentSchema, lostWriteSchema, referenceSchema } from "./results.ts";
 import { faultEvidenceSchema } from "./run.ts";
 
@@ -72,7 +72,7 @@ export const objectiveResultSchema = z.strictObject({
   /** The reason why it is not met; absent when it is. */
   reason: z.string().optional(),
   /**
-   * The objective applies although the experiment does not list it: no write is lost or missing, promised linearizability holds, no
+   * The objective applies although the experiment does not list it: no checker finds a violation, no
    * member crashes, and most requests of each operation succeed. It is listed only when missed.
    */
   implied: z.literal(true).optional(),
@@ -91,6 +91,45 @@ export const checkResultSchema = z.strictObject({
   text: z.string(),
 });
 export type CheckResult = z.output<typeof checkResultSchema>;
+
+/** A table of text. A column head that ends with a colon marks a column of numbers; the colon is not shown. */
+export const textTableSchema = z.strictObject({
+  caption: z.string(),
+  heads: z.array(z.string()).readonly(),
+  rows: z.array(z.array(z.string()).readonly()).readonly(),
+});
+export type TextTable = z.output<typeof textTableSchema>;
+
+/** An operation that is part of a proof. Times are milliseconds into the measure phase; `toMs` is null if it was never answered. */
+export const spanSchema = z.strictObject({
+  name: z.string(),
+  reads: z.boolean(),
+  fromMs: z.number(),
+  toMs: z.number().nullable(),
+});
+export type Span = z.output<typeof spanSchema>;
+
+const checkerResultSchema = z.strictObject({
+  name: z.string(),
+  title: z.string(),
+  /** A clause for the conclusion. */
+  text: z.string().optional(),
+  violations: z.array(
+    z.strictObject({
+      kind: z.string(),
+      description: z.string(),
+      text: z.string(),
+      /** Milliseconds into the measure phase. */
+      at_ms: z.number().nullable(),
+      /** An objective of the experiment allows it. */
+      allowed: z.boolean(),
+      proof: textTableSchema.optional(),
+      operations: z.array(spanSchema).optional(),
+    }),
+  ),
+  tables: z.array(textTableSchema),
+});
+export type CheckerResult = z.output<typeof checkerResultSchema>;
 
 export const summarySchema = z.strictObject({
   schema: z.literal(summaryVersion),
@@ -133,6 +172,8 @@ export const summarySchema = z.strictObject({
       service_ms: percentilesMs.nullable(),
     }),
   ),
+  /** The result of each checker that had something to check; absent in older summaries. */
+  checkers: z.array(checkerResultSchema).optional(),
   durability: z
     .strictObject({
       acknowledged: z.int(),
@@ -152,7 +193,8 @@ export const summarySchema = z.strictObject({
       /** Some of the lost and missing writes. */
       examples: z.array(lostWriteSchema).optional(),
     })
-    .nullable(),
+    .nullable()
+    .default(null),
   /** Linearizability of every key's history, warm-up included; absent where the system does not promise it. */
   history: z
     .strictObject({

@@ -1,5 +1,5 @@
-import { initialValue, isLinearizable } from "../analysis/history/search.ts";
-import { shortestProof } from "../analysis/history/shortest.ts";
+import { initialValue, isLinearizable } from "../checkers/linearizability/search.ts";
+import { shortestProof } from "../checkers/linearizability/shortest.ts";
 import { type Register, simulateRegister } from "../test/support/register.ts";
 
 /** Prints what it costs to check histories, in CPU time of this process. */

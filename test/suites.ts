@@ -38,7 +38,13 @@ export const suites = {
       ...system("kv"),
       ...["nodes/kv", "nodes/shared", "workloads/core", "workloads/conductor", "workloads/*.ts", "components/*.ts"],
       ...["components/kubernetes", "components/workload", "stacks", "cli", "local"],
-      ...["schema/*.ts", "schema/systems/{index,system}.ts", "analysis/*.ts", "analysis/{checks,metrics,results}"],
+      ...[
+        "schema/*.ts",
+        "schema/systems/{index,system}.ts",
+        "checkers",
+        "analysis/*.ts",
+        "analysis/{checks,metrics,results}",
+      ],
     ],
   },
 
@@ -59,9 +65,20 @@ export const suites = {
     level: "ci",
     include: e2e("custom"),
     setup: ["cluster"],
-    covers: [...system("custom"), "examples/custom*", "examples/connectors", "workloads/core", "analysis/history"],
+    covers: [
+      ...system("custom"),
+      "examples/custom*",
+      "examples/connectors",
+      "workloads/core",
+      "checkers/linearizability",
+    ],
   },
-  mesh: { level: "ci", include: e2e("mesh"), setup: ["cluster"], covers: [...system("mesh"), "nodes/mesh"] },
+  mesh: {
+    level: "ci",
+    include: e2e("mesh"),
+    setup: ["cluster"],
+    covers: [...system("mesh"), "nodes/mesh", "checkers/delivery"],
+  },
   dht: {
     level: "ci",
     include: e2e("dht"),
@@ -114,7 +131,7 @@ export const suites = {
   interop: {
     level: "all",
     include: integration("mesh", "dht-members", "network-faults", "porcupine"),
-    covers: ["analysis/history", "nodes/mesh", "nodes/dht", "nodes/dht-js", "workloads/conductor/network"],
+    covers: ["checkers/linearizability", "nodes/mesh", "nodes/dht", "nodes/dht-js", "workloads/conductor/network"],
   },
   kv: {
     level: "all",

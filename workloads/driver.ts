@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { dirname } from "node:path";
 import { z } from "zod";
 import { log } from "../nodes/shared/log.ts";
 import { exitCodes, messageOf } from "../schema/errors.ts";
@@ -24,7 +25,7 @@ async function readTask(): Promise<WorkerTask> {
     throw new RangeError(`JOB_COMPLETION_INDEX is ${worker}, but the run has ${spec.workers} workers, from 0`);
   }
   const { POD_NAME: pod, NODE_NAME: node, ORRERY_CREDENTIALS: credentials } = environment;
-  return { spec, worker, token, pod, node, credentials };
+  return { spec, worker, token, pod, node, credentials, specFolder: dirname(environment.ORRERY_RUN_SPEC) };
 }
 
 async function main(): Promise<number> {

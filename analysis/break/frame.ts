@@ -1,6 +1,9 @@
+import type { ViolationKind } from "../../checkers/checker.ts";
+import { checkersOf, violationKinds } from "../../checkers/index.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { crossFieldProblems } from "../../schema/experiment-problems.ts";
 import { yamlText } from "../../schema/fixes.ts";
+import { parseMetric } from "../../schema/metrics.ts";
 import type { Objective } from "../../schema/objectives.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { type Frame, type Schedule, seconds } from "./schedule.ts";
@@ -9,19 +12,17 @@ import { fileName } from "./seen.ts";
 /** An objective as an experiment has it. */
 type WrittenObjective = Readonly<Record<string, string | number>>;
 
-/** Objectives for every network that can be judged by them. */
-const usual: readonly WrittenObjective[] = [
-  { metric: "lost_writes", max: 0 },
-  { metric: "missing_writes", max: 0 },
-];
+/** Returns the objective that a violation misses, as a user would write it. */
+function objectiveOf(
+  { metric, min, max }: Omit<ViolationKind, "description">,
+  experiment: Experiment,
+): WrittenObjective {
+  const unit = { duration: "ms", rate: "/s" }[String(parseMetric(metric, systemOf(experiment.network))?.kind)];
+  const written = (bound: number) => (unit === undefined ? bound : `${bound}${unit}`);
+  return { metric, ...(min !== undefined && { min: written(min) }), ...(max !== undefined && { max: written(max) }) };
+}
 
-/** Objectives by what is found when they are missed; for those that an experiment need not write. */
-const ofFindings: Readonly<Record<string, WrittenObjective>> = {
-  "lost-writes": { metric: "lost_writes", max: 0 },
-  "different-data": { metric: "missing_writes", max: 0 },
-  "old-values": { metric: "linearizable", min: 1 },
-  crash: { metric: "restarts", max: 0 },
-};
+const kindsIn = ({ network }: Experiment) => violationKinds(checkersOf(systemOf(network)));
 
 /**
  * The experiment in which faults are tried: with the objectives that faults alone may not make it miss. Times, rates and shares of
@@ -70,7 +71,11 @@ const listText = (items: readonly WrittenObjective[]): string =>
   items.length === 0 ? "[]" : items.map((item) => `- ${yamlText(item)}\n`).join("");
 
 function objectivesOf(experiment: Experiment): WrittenObjective[] {
-  const own = experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || metric === "linearizable");
+  const kinds = [...kindsIn(experiment).values()];
+  const isStrict = (metric: string): boolean => kinds.some((one) => one.strict && one.metric === metric);
+  const own = experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || isStrict(metric));
+  // With these objectives, a run is invalid if it could not have detected the violation.
+  const usual = kinds.filter(({ strict }) => !strict).map((kind) => objectiveOf(kind, experiment));
   const missing = usual.filter(({ metric }) => own.every((objective) => objective.metric !== metric));
   return [...own.map(writtenObjective), ...missing.filter((objective) => isJudged(experiment, objective))];
 }
@@ -96,7 +101,8 @@ export function objectivesFor(what: string, experiment: Experiment, limitMs: num
     ({ metric, promql, log }) => fileName(String(promql ?? log ?? metric)) === what,
   );
   const halt = { metric: "halt", max: seconds(limitMs) };
-  return listText([ofFindings[what] ?? own ?? halt]);
+  const kind = what === "crash" ? { metric: "restarts", max: 0 } : kindsIn(experiment).get(what);
+  return listText([(kind && objectiveOf(kind, experiment)) ?? own ?? halt]);
 }
 
 /** Longest time without a write that faults excuse: as long as they last, and the time to recover. */

@@ -1,19 +1,16 @@
+import { violationKinds } from "../../checkers/index.ts";
 import { endOfFault } from "../../schema/run.ts";
 import type { Broken, Seen } from "../../schema/study/break.ts";
 import type { ObjectiveResult, Summary } from "../../schema/summary.ts";
 import { wasShortOfCpu } from "../checks/machine.ts";
-import { proofText } from "../history/words.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { isCountExceeded } from "../objectives.ts";
 import { formatMs, meantText } from "../report/format.ts";
-import { lossText } from "../report/lost-writes.ts";
 import { eachOperation } from "../results/events.ts";
 import type { Analysis } from "../summary.ts";
 
 /** Checks that doubt single faults: such a run still tells of all others. */
 const ofFaults = ["faults", "links"];
-/** Objectives that have findings of their own names. */
-const ownFindings = ["lost_writes", "missing_writes", "linearizable", "restarts"];
 /** A crash is the machine's when CPU was short for so long before it. */
 const beforeCrashMs = 10_000;
 
@@ -31,8 +28,7 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">, 
   return {
     tells: !isDoubted && serving !== "unknown",
     broken: [
-      ...lostWrites(summary, whole),
-      ...oldValues(summary),
+      ...violations(summary),
       ...crashes(summary, whole),
       ...(typeof serving === "object" ? [serving] : []),
       ...missed(summary),
@@ -47,41 +43,11 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">, 
   };
 }
 
-function lostWrites({ durability }: Summary, whole: WholeRun): Broken[] {
-  if (durability === null) return [];
-  const { lost, missing = 0, examples = [] } = durability;
-  const text = lossText(durability);
-  const lastOf = (isLost: boolean): number | null =>
-    lastWrite(
-      examples.filter((one) => (one.lost ?? true) === isLost).map(({ key }) => key),
-      whole,
-    );
-  return [
-    ...(lost > 0 ? [{ what: "lost-writes", atMs: lastOf(true), text }] : []),
-    ...(missing > 0 ? [{ what: "different-data", atMs: lastOf(false), text }] : []),
-  ];
-}
-
-/** When the last write to any of these keys was acknowledged: the fault that lost it came soon after. */
-function lastWrite(keys: readonly string[], { workers, measureFromMs }: WholeRun): number | null {
-  let lastUs = Number.NEGATIVE_INFINITY;
-  for (const { events } of workers) {
-    const { accesses, completedUs, outcomes, outcome } = events;
-    if (accesses === null) continue;
-    const places = new Set(keys.map((key) => accesses.keys.indexOf(key)));
-    accesses.key.forEach((key, row) => {
-      const isWritten = places.has(key) && accesses.effect[row] !== -1 && outcomes[outcome[row] ?? -1] === "ok";
-      if (key !== -1 && isWritten) lastUs = Math.max(lastUs, completedUs[row] ?? lastUs);
-    });
-  }
-  return Number.isFinite(lastUs) ? Math.round(lastUs / 1_000 - measureFromMs) : null;
-}
-
-function oldValues({ history }: Summary): Broken[] {
-  if (history === undefined || history.violated === 0) return [];
-  const { proof } = history;
-  const atMs = proof === null ? null : Math.round(Math.max(...proof.operations.map(({ from_ms }) => from_ms)));
-  return [{ what: "old-values", atMs, text: proof === null ? "no order explains what was read" : proofText(proof) }];
+/** Returns one finding for each kind of violation that a checker reported. */
+function violations({ checkers = [] }: Summary): Broken[] {
+  const all = checkers.flatMap((checker) => checker.violations);
+  const firsts = all.filter(({ kind }, position) => all.findIndex((one) => one.kind === kind) === position);
+  return firsts.map(({ kind, at_ms, text }) => ({ what: kind, atMs: at_ms, text }));
 }
 
 /** Members that ended by themselves, but for those that a machine without free CPU gave up. */
@@ -135,6 +101,7 @@ function replacedAt({ members }: WholeRun["conductor"]["faults"][number], { cond
 function missed({ verdict, objectives, warnings }: Summary): Broken[] {
   if (verdict !== "fail") return [];
   const isBusy = warnings.some(({ machine }) => machine);
+  const ownFindings = ["restarts", ...[...violationKinds().values()].map(({ metric }) => metric)];
   const isOwn = ({ metric, implied }: ObjectiveResult) => implied !== true && !ownFindings.includes(metric);
   return objectives
     .filter((objective) => !objective.met && objective.value !== null && isOwn(objective))

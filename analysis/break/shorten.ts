@@ -1,3 +1,4 @@
+import { violationKinds } from "../../checkers/index.ts";
 import { breaks, type Counted, type Experience, isSame, type Made, type Tried } from "./experience.ts";
 import { firstMs, lengthFor, type SearchPlan } from "./explore.ts";
 import type { Schedule, TimedFault } from "./schedule.ts";
@@ -48,7 +49,7 @@ const longestMs = 150_000;
 const weakLoad = 0.25;
 const shortestMs = 3_000;
 /** Findings that need no long time after the faults, and how long they get. */
-const showsAtOnce = ["lost-writes", "different-data", "old-values", "crash"];
+const showsAtOnce = (what: string): boolean => what === "crash" || violationKinds().has(what);
 const soonMs = 5_000;
 
 /** The search for the cause of one finding. */
@@ -70,7 +71,7 @@ export class Shortening {
     this.#experience = experience;
     this.#untilMs = experience.spentMs + (plan.forMs - experience.spentMs) * 0.75; // others are searched for, too
     this.#report = report;
-    this.#afterwardsMs = showsAtOnce.includes(what) ? Math.min(soonMs, plan.recoverMs) : plan.recoverMs;
+    this.#afterwardsMs = showsAtOnce(what) ? Math.min(soonMs, plan.recoverMs) : plan.recoverMs;
   }
 
   /**

@@ -1,5 +1,4 @@
 import type { Summary } from "../../schema/summary.ts";
-import { operationText } from "../history/words.ts";
 import { membersHit } from "../metrics/links.ts";
 import { timeTicks } from "../report/chart.ts";
 import { formatMs } from "../report/format.ts";
@@ -16,7 +15,7 @@ const colors = {
 
 /** Members as rows over the time of a run: who led, who was hit, and the operations that prove what broke. */
 export function timeline(summary: Summary, id: string): Html {
-  const { started, phases, members, faults, history } = summary;
+  const { started, phases, members, faults, checkers = [] } = summary;
   if (started === null || phases === null || members === undefined) return nothing;
   const measureFromMs = Date.parse(started) + phases.warmup_ms;
   const place = (atMs: number): number => (atMs - measureFromMs) / phases.measure_ms;
@@ -52,15 +51,11 @@ export function timeline(summary: Summary, id: string): Html {
           },
         ],
   );
-  const proof = (history?.proof?.operations ?? []).map((one): Lane => {
-    const text = `${operationText(one)}, member ${one.endpoint}`;
-    const to = (one.to_ms ?? phases.measure_ms) / phases.measure_ms;
-    const color = one.reads ? colors.reads : colors.writes;
-    return {
-      name: text,
-      hint: `${text} at ${formatMs(one.from_ms)}`,
-      bars: [{ from: one.from_ms / phases.measure_ms, to, color }],
-    };
+  const proving = checkers.flatMap(({ violations }) => violations.flatMap(({ operations = [] }) => operations));
+  const proof = proving.map(({ name, reads, fromMs, toMs }): Lane => {
+    const to = (toMs ?? phases.measure_ms) / phases.measure_ms;
+    const color = reads ? colors.reads : colors.writes;
+    return { name, hint: `${name} at ${formatMs(fromMs)}`, bars: [{ from: fromMs / phases.measure_ms, to, color }] };
   });
   const all = [...rows, ...onLinks, ...proof];
   return lanes({

@@ -2,7 +2,7 @@ import type { Reason } from "../../schema/summary.ts";
 import type { Protocol } from "../measured-run.ts";
 
 /** Something a check found. A failure makes the run invalid; a warning does not. */
-export type Finding = Omit<Reason, "check"> & { readonly severity: "failure" | "warning" };
+export type Finding = Omit<Reason, "check"> & { readonly check?: string; readonly severity: "failure" | "warning" };
 
 /** Takes what a check finds. */
 export class Findings {

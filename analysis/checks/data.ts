@@ -4,18 +4,14 @@ import {
   operationsNeeded,
   servedOperations,
 } from "../../schema/judged-operations.ts";
-import { lossToShow } from "../../schema/loss-sample.ts";
 import { parseMetric } from "../../schema/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { whyUnchecked } from "../history/words.ts";
 import type { WholeRun } from "../measured-run.ts";
-import { durabilityOf } from "../metrics/durability.ts";
 import { decodeHistogram, percentilesMs } from "../metrics/histogram.ts";
 import { measuredOperations } from "../metrics/measured.ts";
 import { failedOf } from "../metrics/merge.ts";
 import { Numbers, nearestRank } from "../metrics/numbers.ts";
 import { faultName, formatCount, formatMs, plural } from "../report/format.ts";
-import { membersText, shownLossText } from "../report/lost-writes.ts";
 import { eachOperation, type LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
 import type { Check, Findings } from "./check.ts";
@@ -93,8 +89,8 @@ export const sampleCheck: Check<WholeRun> = (run, found) => {
   const judged = new Set(run.objectives.map((objective) => objective.metric));
   for (const metric of all === 0 ? [] : judged) {
     const wanted = parseMetric(metric, systemOf(run.experiment.network));
-    if (wanted?.percentile === undefined || wanted.subject === "replication") {
-      continue; // the check of replication counts its own
+    if (wanted?.percentile === undefined || (wanted.checker !== undefined && wanted.measure !== "latency")) {
+      continue; // a checker counts the events of its own percentiles
     }
     const needed = operationsNeeded(wanted.percentile);
     const count = measuredOperations(run, wanted);
@@ -104,52 +100,6 @@ export const sampleCheck: Check<WholeRun> = (run, found) => {
     }
   }
   return `${formatCount(all)} operations were measured, enough for every percentile judged.`;
-};
-
-/** True where a tenth of the acknowledged writes, rounded up, could be lost unseen. */
-function hidesLosses(found: ReturnType<typeof durabilityOf>): boolean {
-  const { acknowledged = 0, shown_loss: shown = 0 } = found ?? {};
-  return Math.round(shown * acknowledged) > Math.ceil(acknowledged * lossToShow.share);
-}
-
-/** True where the experiment describes who leads: others may decline requests. */
-const isLed = ({ network }: WholeRun["experiment"]): boolean => "role" in network && network.role !== undefined;
-
-/** Enough of the acknowledged writes were read back to show a loss, where lost writes are counted. */
-export const durabilityCheck: Check<WholeRun> = ({ workers, objectives, experiment }, found) => {
-  const durability = durabilityOf(workers);
-  const judged = objectives.some(({ metric }) => metric === "lost_writes" || metric === "missing_writes");
-  if (durability === null && !judged) {
-    return null;
-  }
-  const severity = judged ? "failure" : "warning";
-  const { serve, faster, more } = reasons["durability-unread"];
-  const without = workers.filter(({ result }) => result.durability === null).length;
-  if (without > 0) found.add(severity, `${plural(without, "worker")} did not read back what was written.`, serve);
-  const { acknowledged = 0, keys_checked: checked = 0, keys_unread: unread = 0, members = [] } = durability ?? {};
-  if (unread > 0) {
-    const text = `${plural(unread, "key")} could not be read back; what was written there may be lost.`;
-    found.add(severity, text, checked > 0 ? faster : serve);
-  } else if (acknowledged > 0 && checked === 0) {
-    found.add(severity, "writes were acknowledged, but no key was read back.", serve);
-  }
-  if (judged && found.all.length === 0 && acknowledged > 0 && hidesLosses(durability)) {
-    found.failure(`${durability && shownLossText(durability)}.`, more);
-  }
-  const silent = members.filter(({ keys }) => keys < checked / 2).map(({ ordinal }) => ordinal);
-  if (silent.length > 0 && objectives.some(({ metric }) => metric === "missing_writes")) {
-    const text = `${membersText(silent)} told of few keys or none, so nobody knows what is missing there.`;
-    found.failure(text, serve);
-  } else if (silent.length > 0 && !isLed(experiment)) {
-    const served = new Set<number>();
-    eachOperation(workers, ({ ok, endpoint }) => {
-      if (ok) served.add(endpoint);
-    });
-    const gone = silent.filter((ordinal) => served.has(ordinal));
-    const text = `${membersText(gone)} answered during the load and no longer after it: it may serve no more.`;
-    if (gone.length > 0) found.warning(text, serve);
-  }
-  return durability === null ? "" : `${shownLossText(durability)}.`;
 };
 
 /** Outages as short as the objective allows could be seen at all, above the noise of the undisturbed network. */
@@ -207,16 +157,3 @@ function checkWatched(
     }
   }
 }
-
-/** Every key's history was looked at, where the system promises that it is linearizable. */
-export const historyCheck: Check<WholeRun> = ({ histories, objectives }, found) => {
-  if (histories === null) {
-    return null;
-  }
-  if (histories.unchecked > 0 || histories.reasons.length > 0) {
-    const judged = objectives.some(({ metric }) => metric === "linearizable");
-    const text = `whether the network is linearizable is not known for certain: ${whyUnchecked(histories)}.`;
-    found.add(judged ? "failure" : "warning", text, reasons["history-unchecked"].moreKeys);
-  }
-  return `${plural(histories.accesses, "operation")} on ${formatCount(histories.keys)} keys were put in order.`;
-};

@@ -1,5 +1,5 @@
 import { quantiles } from "../../schema/judged-operations.ts";
-import type { PercentileName } from "../../schema/metrics.ts";
+import type { PercentileName } from "../../schema/metric-names.ts";
 import type { RunSpec } from "../../schema/run.ts";
 import { scheduleOf } from "../../schema/schedule.ts";
 import type { WholeRun } from "../measured-run.ts";

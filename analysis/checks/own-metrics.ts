@@ -1,4 +1,4 @@
-import { parseMetric } from "../../schema/metrics.ts";
+import { parseMetric, runMetricsOf } from "../../schema/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { notesOf, ownValue } from "../metrics/own.ts";
@@ -19,7 +19,9 @@ export const ownMetricsCheck: Check<WholeRun> = (run, found) => {
     const text = `the connector measured ${name}, which the definition of the system ${run.experiment.network.system} does not have.`;
     found.warning(text, define);
   }
-  const measured = Object.entries(system.metrics).filter(([name]) => names.includes(name));
+  const measured = Object.entries(runMetricsOf(system)).filter(
+    ([name, { merge }]) => merge !== undefined && names.includes(name),
+  );
   for (const [name, { kind, expected }] of measured) {
     const value = ownValue(name, run);
     if (expected === undefined || value === undefined) continue;

@@ -71,8 +71,6 @@ export const reasons = {
   },
   "nothing-judged": {
     title: "Was there something to judge for every objective?",
-    moreKeys:
-      "Let the fault come later, or raise the rate of writes, so that more is written before it; or add reads that must find the latest value.",
     more: "Give the operations it judges more weight (workload.operations), measure longer, or drop the objective.",
   },
   "too-few-operations": {
@@ -80,32 +78,12 @@ export const reasons = {
     serve: "See that the network serves, and measure longer.",
     more: "Measure longer (workload.phases.measure), raise the rate or the operation's weight, or judge a lower percentile.",
   },
-  "durability-unread": {
-    title: "Were enough acknowledged writes read back to show a loss?",
-    serve: "See that the network serves at the end of the run, or lengthen workload.phases.cooldown; then run again.",
-    faster: "See why members did not answer for these keys at the end of the run: their logs may say it.",
-    more: "Write more: measure longer (workload.phases.measure), raise the rate, or give writes more weight (workload.operations). A client of your own can write more keys only once.",
-  },
-  "history-unchecked": {
-    title: "Could Orrery check, for every key, that the reads fit the writes?",
-    moreKeys:
-      "Run again with more keys (workload.parameters.keys) or a lower rate, so that fewer operations meet at a key.",
-  },
   "failover-unclear": {
     title: "Could an outage be told from noise?",
     later: "Start the fault later, or raise the rate of writes.",
     faster: "Raise the rate of writes.",
     quieter: "Run on a less busy machine, or lower the rate, so that latency before the fault is steadier.",
     earlier: "Start the fault earlier, or measure longer (workload.phases.measure).",
-  },
-  replication: {
-    title: "Was every acknowledged write followed to every member?",
-    watch:
-      "`gaps` in worker.json says why members' messages were interrupted; run again, or use nodes with more free CPU.",
-    report: "The driver lost events: report it with the run folder, and do not use this run.",
-    more: "Measure longer, write more, or judge a lower percentile.",
-    relieve: "Use nodes with more free CPU, or spread the load over more workers (workload.workers).",
-    returned: "See what the member logged after its return; a longer deadline shows whether it is only late.",
   },
   expressions: {
     title: "Did Prometheus have values for the expressions that are judged?",

@@ -14,8 +14,6 @@ export const thresholds = {
   maxOwnShare: 0.5,
   /** Event loop delay at p99: answers wait this long to be noticed. */
   eventLoopDelayMs: 20,
-  /** Reports of a feed may wait this long (p99) in it and in the driver; the same step as the event loop's. */
-  feedLagMs: 20,
   /** Share of the measure phase the driver stood throttled by its CPU limit. */
   maxThrottledShare: 0.05,
   /**
@@ -48,8 +46,6 @@ export const thresholds = {
   faultDelayMs: 1_000,
   /** A paused member may answer again this long after it was to. */
   pauseOverrunMs: 1_000,
-  /** With fewer keys that keep what was written before a fault, a loss may stay unseen. */
-  fewestTellingKeys: 10,
   /** Recomputing p99 from events must give the histogram's within its resolution. */
   histogramResolution: 1 / 1024,
 } as const;

@@ -1,11 +1,13 @@
+import type { Judgement } from "../../checkers/checker.ts";
+import { builtInCheckers } from "../../checkers/index.ts";
 import type { CheckResult, Reason, Summary } from "../../schema/summary.ts";
+import { hasViolation } from "../checkers.ts";
 import type { Protocol, WholeRun } from "../measured-run.ts";
-import { excessiveLosses } from "../metrics/durability.ts";
 import { plural, sentence } from "../report/format.ts";
 import type { RunData } from "../results/read.ts";
 import { type Check, Findings } from "./check.ts";
 import { clockCheck } from "./clock.ts";
-import { agreementCheck, durabilityCheck, failoverCheck, historyCheck, sampleCheck } from "./data.ts";
+import { agreementCheck, failoverCheck, sampleCheck } from "./data.ts";
 import { busyCheck, saturationCheck } from "./driver.ts";
 import { expressionsCheck } from "./expressions.ts";
 import { faultsCheck } from "./faults.ts";
@@ -17,7 +19,6 @@ import { noiseCheck } from "./noise.ts";
 import { ownMetricsCheck } from "./own-metrics.ts";
 import { membersCheck, workersCheck } from "./protocol.ts";
 import { reasons } from "./reasons.ts";
-import { replicationCheck } from "./replication.ts";
 import { warmupCheck } from "./warm-up.ts";
 
 type Checks<Run extends Protocol> = readonly (readonly [name: keyof typeof reasons, check: Check<Run>])[];
@@ -42,10 +43,7 @@ export const dataChecks: Checks<WholeRun> = [
   ["log-lines", logLinesCheck],
   ["hidden-restarts", hiddenRestartsCheck],
   ["too-few-operations", sampleCheck],
-  ["durability-unread", durabilityCheck],
-  ["history-unchecked", historyCheck],
   ["failover-unclear", failoverCheck],
-  ["replication", replicationCheck],
   ["warm-up", warmupCheck],
   ["noise-floor", noiseCheck],
 ];
@@ -56,22 +54,50 @@ export function judgeValidity(data: RunData, whole: WholeRun | null): Pick<Summa
   const protocol = spec === null || conductor === null ? null : { spec, conductor };
   const judged = [
     completeness(data),
-    ...protocolChecks.map(([name, check]) => judge(name, check, protocol)),
-    ...dataChecks.map(([name, check]) => judge(name, check, whole)),
+    ...protocolChecks.map(([name, check]) => judge({ name, title: reasons[name].title }, check, protocol)),
+    ...dataChecks.map(([name, check]) => judge({ name, title: reasons[name].title }, withDoubts(name, check), whole)),
+    ...checkerChecks(whole),
   ];
   const against = judged.flatMap((one) => one.reasons);
   const warnings = [...data.warnings, ...judged.flatMap((one) => one.warnings)];
   const checks = judged.map((one) => one.result);
-  return whole !== null && isProvenWrong(whole) && !against.some(({ check }) => check === "events-disagree")
+  // A violation fails the run whatever else is wrong with it, unless its files contradict each other.
+  return whole !== null && hasViolation(whole.checked) && !against.some(({ check }) => check === "events-disagree")
     ? { reasons: [], warnings: [...against, ...warnings], checks }
     : { reasons: against, warnings, checks };
 }
 
-/**
- * A lost write, or a history that no order explains, speaks against the network whatever else was wrong with the run,
- * unless its files contradict each other.
- */
-const isProvenWrong = (run: WholeRun): boolean => excessiveLosses(run).length > 0 || (run.histories?.violated ?? 0) > 0;
+/** Turns the doubts of each checker into a validity check. Built-in checkers with nothing to check are listed as skipped. */
+function checkerChecks(whole: WholeRun | null): Judged[] {
+  const checked = whole?.checked ?? [];
+  const names = new Set([...builtInCheckers, ...checked.map(({ checker }) => checker)].map(({ name }) => name));
+  return [...names].flatMap((name) => {
+    const { checker = builtInCheckers.find((one) => one.name === name), judgement } =
+      checked.find((one) => one.checker.name === name) ?? {};
+    if (checker === undefined || checker.check === null) return [];
+    const own = checker.check ?? checker;
+    const check: Check<WholeRun> = (_, found) => {
+      addDoubts(judgement, found, (check) => dataChecks.every(([shared]) => shared !== check));
+      return judgement?.coverage ?? null;
+    };
+    return judge(own, check, whole);
+  });
+}
+
+/** Extends a shared check with the doubts that checkers file under its name. */
+const withDoubts =
+  (name: string, check: Check<WholeRun>): Check<WholeRun> =>
+  (run, found) => {
+    const text = check(run, found);
+    for (const { judgement } of run.checked) addDoubts(judgement, found, (other) => other === name);
+    return text;
+  };
+
+function addDoubts(judgement: Judgement | undefined, found: Findings, isWanted: (check?: string) => boolean): void {
+  const { unknown = [], warnings = [] } = judgement ?? {};
+  for (const doubt of unknown) if (isWanted(doubt.check)) found.all.push({ ...doubt, severity: "failure" });
+  for (const doubt of warnings) if (isWanted(doubt.check)) found.all.push({ ...doubt, severity: "warning" });
+}
 
 interface Judged {
   readonly result: CheckResult;
@@ -79,14 +105,18 @@ interface Judged {
   readonly warnings: Reason[];
 }
 
-function judge<Run extends Protocol>(name: keyof typeof reasons, check: Check<Run>, run: Run | null): Judged {
+function judge<Run extends Protocol>(
+  { name, title }: { readonly name: string; readonly title: string },
+  check: Check<Run>,
+  run: Run | null,
+): Judged {
   const found = new Findings();
   const text = run === null ? null : check(run, found);
   const reasonsOf = (severity: "failure" | "warning"): Reason[] =>
     found.all
       .filter((finding) => finding.severity === severity)
-      .map(({ text, fix, machine }) => ({
-        check: name,
+      .map(({ text, fix, machine, check = name }) => ({
+        check,
         text: sentence(text),
         fix,
         ...(machine && { machine }),
@@ -98,7 +128,7 @@ function judge<Run extends Protocol>(name: keyof typeof reasons, check: Check<Ru
   const skipped =
     run === null ? "The results are not whole, so this cannot be said." : "It does not arise in this run.";
   return {
-    result: { check: name, title: reasons[name].title, outcome, text: told || sentence(text ?? skipped) },
+    result: { check: name, title, outcome, text: told || sentence(text ?? skipped) },
     reasons: failures,
     warnings,
   };

@@ -1,7 +1,9 @@
+import { allCheckers, violationKinds } from "../../checkers/index.ts";
 import type { RunRecord } from "../../schema/comparison.ts";
 import { refusal } from "../../schema/errors.ts";
 import { operationsNeeded } from "../../schema/judged-operations.ts";
-import { type Metric, type MetricKind, parseMetric, runMetricOf } from "../../schema/metrics.ts";
+import type { MetricKind } from "../../schema/metric-names.ts";
+import { type Metric, parseMetric } from "../../schema/metrics.ts";
 import { systems } from "../../schema/systems/index.ts";
 import { formatCount } from "../report/format.ts";
 
@@ -37,7 +39,6 @@ const defaults: Readonly<Record<MetricKind, Omit<Measure, "metric" | "kind">>> =
 
 /** Exceptions. The achieved ratio is a rate, by the load: a backlog of the warm-up moves it by tenths of a percent either way. */
 const exceptions: Readonly<Record<string, Partial<Measure>>> = {
-  linearizable: { threshold: 0, flawless: 1 },
   achieved_ratio: relative,
   "writes.balance": relative,
 };
@@ -52,13 +53,16 @@ export interface Threshold {
 
 /** Metrics of any system. Runs that are compared are of one, so that no name stands for two things. */
 const systemMetrics = {
-  linearizable: true,
   metrics: Object.assign({}, ...Object.values(systems).map(({ metrics }) => metrics)),
   times: Object.assign({}, ...Object.values(systems).map(({ times }) => times)),
 } as const;
 
 const parsed = (metric: string, runs: readonly RunRecord[]): Metric | undefined =>
-  parseMetric(metric, { ...systemMetrics, operations: runs.flatMap((run) => Object.keys(run.operations)) });
+  parseMetric(
+    metric,
+    { ...systemMetrics, operations: runs.flatMap((run) => Object.keys(run.operations)) },
+    allCheckers(),
+  );
 
 /** Unit in which a change of a metric is written. */
 const unitOf = ({ kind, scale }: Pick<Measure, "kind" | "scale">): Threshold["unit"] =>
@@ -93,14 +97,23 @@ export function measuresOf(runs: readonly RunRecord[], thresholds: readonly Thre
   const names = [...new Set(runs.flatMap((run) => Object.keys(run.values)))];
   return names.flatMap((metric) => {
     const told = runs.find(({ expressions }) => expressions?.[metric] !== undefined)?.expressions?.[metric];
-    const { kind = told && "value", own } = parsed(metric, runs) ?? {};
+    const { kind = told && "value", own, definition } = parsed(metric, runs) ?? {};
     if (kind === undefined) {
       return [];
     }
     const { better = told, threshold = relative.threshold } = own ?? {};
     const rules = better === undefined ? defaults[kind] : { ...relative, better, threshold };
-    const { floor = rules.floor } = runMetricOf(metric) ?? {};
-    const measure = { metric, kind, ...rules, floor, ...exceptions[metric] };
+    const { floor = rules.floor } = definition ?? {};
+    const strict = [...violationKinds().values()].find((one) => one.strict && one.metric === metric);
+    const flawless = strict?.min ?? strict?.max;
+    const measure = {
+      metric,
+      kind,
+      ...rules,
+      floor,
+      ...(flawless !== undefined && { threshold: 0, flawless }),
+      ...exceptions[metric],
+    };
     const asked = thresholds.findLast(({ pattern }) => matches(pattern, metric));
     if (asked !== undefined && asked.unit !== unitOf(measure)) {
       const rule = `changes of ${metric} are written "2${unitOf(measure)}", not "2${asked.unit}".`;
@@ -124,7 +137,7 @@ export function whyOnlyShown(metric: string, runs: readonly RunRecord[]): string
   if (member !== undefined) {
     return subject === "writes"
       ? "it is of one member: writes.balance says how even they are"
-      : `it is of one member: replication.${percentile} is of the last of them`;
+      : `it is of one member: ${subject}.${percentile} is of the last of them`;
   }
   if (measure === "rate" && open) {
     return "arrival is open, so the load sets it: achieved_ratio says how much of that was served";

@@ -35,8 +35,7 @@ export function recordOf({ data, whole, summary: judged, anew: summary }: Analys
     values: valuesOf(whole),
     operations: {
       ...Object.fromEntries(operations.map(([name, { count }]) => [name, count])),
-      ...(whole?.writes ? { writes: whole.writes.count } : {}),
-      ...(whole?.replication ? { replication: whole.replication.all.events } : {}),
+      ...Object.assign({}, ...(whole?.checked ?? []).map(({ judgement }) => judgement.samples)),
     },
     failing: failingOperations(Object.keys(summary.operations), whole?.objectives ?? [], summary.metrics),
     ...expressionsOf(whole),

@@ -6,7 +6,6 @@ import type { WorkerData } from "../results/read.ts";
 import { type Failover, failoverOf, openAt, unknownFailover, type Write } from "./failover.ts";
 import { type Halt, waitsOf } from "./halt.ts";
 import { joined, longestGap, Numbers } from "./numbers.ts";
-import { type Replication, spreadToAll } from "./replication.ts";
 import type { Rows } from "./rows.ts";
 
 /** The network while a fault lasted, and after its end. */
@@ -22,7 +21,6 @@ export function faultEffects(
   writes: Rows<Write>,
   workers: readonly WorkerData[],
   failovers: readonly Failover[],
-  replication: Replication | null,
 ): (FaultEffect | null)[] {
   const acts = faults.flatMap(({ actedAtMs }) => actedAtMs ?? []).sort((a, b) => a - b);
   const spans = faults.map((fault) => {
@@ -40,12 +38,10 @@ export function faultEffects(
     const thresholdMs = failovers[position]?.thresholdMs ?? null;
     const nextMs = acts.find((atMs) => atMs > toMs) ?? Number.POSITIVE_INFINITY;
     const isWatched = thresholdMs !== null && (writes.at(-1)?.intendedMs ?? 0) > toMs;
-    const replicated = replication?.writes.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
     const recovery = isWatched ? failoverOf(open(toMs), toMs, nextMs, thresholdMs) : unknownFailover;
     return {
       lasted_ms: toMs - fromMs,
       ...meanwhile(periods, waits, span),
-      ...(replicated && { replication_ms: { ...spreadToAll(replicated).percentiles } }),
       recovery: { state: recovery.state, ms: recovery.failoverMs },
     };
   });

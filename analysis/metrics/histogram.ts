@@ -1,7 +1,7 @@
 import { inflateSync } from "node:zlib";
 import { build, type Histogram } from "hdr-histogram-js";
 import { quantiles } from "../../schema/judged-operations.ts";
-import type { PercentileName } from "../../schema/metrics.ts";
+import type { PercentileName } from "../../schema/metric-names.ts";
 
 /** Digits every histogram keeps: a reported percentile is at most 1/1024 above the exact one. */
 export const significantDigits = 3;

@@ -1,4 +1,5 @@
-import { type Metric, type PercentileName, parseMetric } from "../../schema/metrics.ts";
+import type { PercentileName } from "../../schema/metric-names.ts";
+import { type Metric, parseMetric } from "../../schema/metrics.ts";
 import { type Stretch, stretchesOf } from "../../schema/schedule.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { MeasuredRun } from "../measured-run.ts";

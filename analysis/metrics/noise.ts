@@ -1,5 +1,5 @@
 import { quantiles } from "../../schema/judged-operations.ts";
-import type { PercentileName } from "../../schema/metrics.ts";
+import type { PercentileName } from "../../schema/metric-names.ts";
 import type { Stretch } from "../../schema/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { latencyMetric, measuredOperations } from "./measured.ts";

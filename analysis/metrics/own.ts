@@ -1,4 +1,4 @@
-import { parseMetric } from "../../schema/metrics.ts";
+import { parseMetric, runMetricsOf } from "../../schema/metrics.ts";
 import type { Measurement } from "../../schema/results.ts";
 import type { Summary } from "../../schema/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
@@ -8,7 +8,7 @@ type Run = Pick<MeasuredRun, "spec" | "experiment" | "workers">;
 
 /** Values of the metrics that only this run's system has; those without a value are absent. */
 export function ownMetrics(run: Run): Record<string, number> {
-  const { metrics } = systemOf(run.experiment.network);
+  const metrics = runMetricsOf(systemOf(run.experiment.network));
   const measured = run.workers.flatMap(({ result }) => Object.keys(result.own ?? {}));
   const names = new Set([...Object.keys(metrics), ...measured]);
   const values = [...names].map((name) => [name, ownValue(name, run)] as const);

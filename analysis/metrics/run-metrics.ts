@@ -1,16 +1,14 @@
 import { logMetric } from "../../schema/log-lines.ts";
-import { linearizableShare, whyUnchecked } from "../history/words.ts";
+import { parseMetric } from "../../schema/metrics.ts";
+import { systemOf } from "../../schema/systems/index.ts";
 import type { MeasuredRun, WholeRun } from "../measured-run.ts";
 import { eachOperation, type LoggedOperation } from "../results/events.ts";
-import { durabilityOf } from "./durability.ts";
 import { expressionMetrics } from "./expressions.ts";
 import { percentilesMs } from "./histogram.ts";
 import type { OperationTotals } from "./merge.ts";
 import { ownMetrics } from "./own.ts";
 import { podChanges } from "./pod-changes.ts";
-import { replicationMetrics } from "./replication.ts";
 import { stageMetrics } from "./stages.ts";
-import { writeMetrics } from "./writes.ts";
 
 /** Metrics by name, in the unit of their kind (ms, 1/s, ratio, count); one without a value is absent. */
 export type Metrics = Readonly<Record<string, number>>;
@@ -27,36 +25,17 @@ export function boundedMetrics(found: Metrics): Pick<WholeRun, "metrics" | "unbo
 interface RunMetric {
   /** Its value, infinite where it was worse than could be measured; or the reason why it has none. */
   readonly value: (run: MeasuredRun) => number | string;
-  /** The reason why nothing is behind the value: no write was lost where none was acknowledged. */
+  /** The reason why the value proves nothing. */
   readonly whyEmpty?: (run: MeasuredRun) => string | undefined;
 }
 
-const whyNoWrites = ({ workers }: MeasuredRun): string | undefined =>
-  workers.every(({ result }) => (result.durability?.acknowledged ?? 0) === 0)
-    ? "no write was acknowledged that could be read back"
-    : undefined;
-
 /** Metrics of the whole run by the names of schema/metrics.ts, but for ratios of operations, which {@link metricsOf} counts. */
 const runMetrics: Readonly<Record<string, RunMetric>> = {
-  lost_writes: {
-    value: ({ workers }) => durabilityOf(workers)?.lost ?? "no worker read its writes back",
-    whyEmpty: whyNoWrites,
-  },
-  missing_writes: {
-    value: ({ workers }) => durabilityOf(workers)?.missing ?? "writes were not read back from each member",
-    whyEmpty: whyNoWrites,
-  },
   restarts: {
     value: (run) =>
       run.conductor.members === undefined
         ? "nobody watched the members"
         : podChanges(run).filter(({ by }) => by === "itself").length,
-  },
-  linearizable: {
-    value: ({ histories }) =>
-      histories === null ? "the system does not promise it" : (linearizableShare(histories) ?? whyUnchecked(histories)),
-    whyEmpty: ({ histories }) =>
-      histories?.compared === 0 ? "no read was answered at a key that had a value" : undefined,
   },
   failover: {
     value: ({ failovers }) => {
@@ -86,20 +65,27 @@ const runMetricOf = (name: string): RunMetric | undefined =>
   Object.hasOwn(runMetrics, name) ? runMetrics[name] : undefined;
 
 /** The reason why a metric of the whole run has no value; undefined for others. */
-export function whyNoRunValue(name: string, run: MeasuredRun): string | undefined {
-  const value = runMetricOf(name)?.value(run);
+export function whyNoRunValue(name: string, run: WholeRun): string | undefined {
+  const value = runMetricOf(name)?.value(run) ?? explained(name, run);
   if (value === Number.POSITIVE_INFINITY) return "writes were still disturbed when the measure phase ended";
   return typeof value === "string" ? value : undefined;
 }
 
 /** The reason why a metric has a value though nothing is behind it. */
-export const whyEmpty = (name: string, run: MeasuredRun): string | undefined => runMetricOf(name)?.whyEmpty?.(run);
+export const whyEmpty = (name: string, run: WholeRun): string | undefined =>
+  runMetricOf(name)?.whyEmpty?.(run) ?? explained(name, run);
+
+/** Asks the checker of a metric why the metric has no value, or why its value proves nothing. */
+function explained(name: string, { checked, experiment }: WholeRun): string | undefined {
+  const owner = parseMetric(name, systemOf(experiment.network))?.checker?.name;
+  return checked.find(({ checker }) => checker.name === owner)?.judgement.explain?.(name);
+}
 
 /**
  * Every metric of schema/metrics.ts that this run measured; infinite where it was worse than could be measured. Failed
  * operations rank behind all others, so a latency percentile that falls among them is infinite.
  */
-export function metricsOf(run: MeasuredRun): Metrics {
+export function metricsOf(run: MeasuredRun, checked: WholeRun["checked"]): Metrics {
   const { spec, totals, measureFromMs: fromMs } = run;
   const metrics: Record<string, number> = {};
   const toMs = fromMs + spec.phases.measureMs;
@@ -129,8 +115,7 @@ export function metricsOf(run: MeasuredRun): Metrics {
   return {
     ...metrics,
     ...ownMetrics(run),
-    ...replicationMetrics(run.replication, run.writes),
-    ...writeMetrics(run.writes),
+    ...Object.assign({}, ...checked.map(({ judgement }) => judgement.metrics)),
     ...expressionMetrics(run),
     ...stageMetrics(run),
     ...Object.fromEntries(run.logged.flatMap(({ log, count, problem }) => (problem ? [] : [[logMetric(log), count]]))),

@@ -2,7 +2,6 @@ import { faultTraits } from "../../schema/faults.ts";
 import type { ObjectiveResult, Summary } from "../../schema/summary.ts";
 import { isCountExceeded } from "../objectives.ts";
 import { formatBounds, formatMetric, formatMs, formatRatio, plural } from "./format.ts";
-import { writesText } from "./lost-writes.ts";
 
 type Fault = Summary["faults"][number];
 
@@ -31,14 +30,15 @@ function missed({ objectives }: Summary): string {
   return `${each.join("; ")}.`;
 }
 
-function afterFailure({ experiment, run, warnings, history, objectives, members }: Summary): string {
-  if (history?.proof) {
-    return `On key ${history.proof.key} clients saw what no order of operations explains: the report draws it. A busy machine is no reason for that.`;
-  }
+function afterFailure({ experiment, run, warnings, checkers = [], objectives, members }: Summary): string {
+  const violated = new Set(
+    checkers.flatMap(({ violations }) =>
+      violations.flatMap(({ allowed, description }) => (allowed ? [] : description)),
+    ),
+  );
+  if (violated.size > 0)
+    return `${[...violated].join(" ")} A busy machine is no excuse for that. The report shows the evidence.`;
   const exceeded = objectives.filter(isCountExceeded).map(({ metric }) => metric);
-  if (exceeded.some((metric) => /^(lost|missing)_writes$/.test(metric))) {
-    return "A busy machine is no reason to lose an acknowledged write.";
-  }
   const ended = members?.changes.find(({ by }) => by === "itself");
   if (ended !== undefined && exceeded.includes("restarts")) {
     return `\`kubectl logs ${ended.pod} --previous -n orrery-${experiment}\` shows the last lines of the program that ended.`;
@@ -80,7 +80,7 @@ function shown(summary: Summary): string {
     ...(faults.length > 0 && faults.length <= 3 ? faults.map((fault) => disturbance(fault, summary)) : []),
     ...(faults.length > 3 ? [`${plural(faults.length, "fault")} were carried out`] : []),
     ...(faults.length === 0 ? [answered(summary)] : []),
-    ...writes(summary),
+    ...(summary.checkers ?? []).flatMap(({ text }) => text ?? []),
   ];
   return `${parts.join("; ")}.`;
 }
@@ -144,9 +144,4 @@ function answered({ operations, metrics }: Summary): string {
   const all = Object.values(operations).reduce((sum, { count }) => sum + count, 0);
   const { success_ratio: share } = metrics;
   return `the network answered ${share === undefined ? "none" : formatRatio(share)} of ${plural(all, "operation")}`;
-}
-
-function writes({ durability }: Summary): string[] {
-  if (durability === null || durability.acknowledged === 0) return [];
-  return [writesText(durability)];
 }

@@ -4,7 +4,7 @@ import { refusal } from "../../schema/errors.ts";
 import { makeBaseline, overlayOfBaseline } from "../compare/baseline.ts";
 import { readRunRecord } from "../compare/runs.ts";
 import { readSummary } from "../earlier-summary.ts";
-import { readPeerTables, readTraces } from "../results/optional.ts";
+import { readTraces } from "../results/optional.ts";
 import type { Analysis } from "../summary.ts";
 import { writeAtomically } from "../write-atomically.ts";
 import { renderAnalysis } from "./analysis-page.ts";
@@ -43,7 +43,6 @@ export async function writeReports(
       overlay,
       traces: await readTraces(runFolder),
       pictures: await readPictures(runFolder),
-      peers: await readPeerTables(runFolder),
     }),
     markdown: renderMarkdown(analysis.summary),
     junit: renderJunit(analysis.summary),

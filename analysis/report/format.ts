@@ -1,5 +1,5 @@
 import type { LinkChoice, LinkEnd } from "../../schema/links.ts";
-import type { MetricKind, PercentileName } from "../../schema/metrics.ts";
+import type { MetricKind, PercentileName } from "../../schema/metric-names.ts";
 import type { FaultEvidence } from "../../schema/run.ts";
 import type { Summary } from "../../schema/summary.ts";
 
@@ -30,9 +30,6 @@ export const formatTenths = (ms: number): string => formatMs(Math.round(ms / 100
 /** Faults are counted from one wherever people read of them. */
 export const faultName = ({ index, kind }: { readonly index: number; readonly kind: string }): string =>
   `fault ${index + 1} (${kind})`;
-
-/** Keeps a number and its unit on one line. */
-export const unbroken = (text: string): string => text.replaceAll(/(\d) (?=ms\b|s\b|min\b|%|[kM]bit)/g, "$1\u00a0");
 
 /** `17 to 170 ms`, `0.5 ms to 2 s`; one value where both read the same. */
 export function formatRange(low: string, high: string): string {
@@ -104,10 +101,6 @@ export function formatBounds(objective: {
     .flat()
     .join(" and ");
 }
-
-/** A time to replicate; without a number it is over the deadline. */
-export const spreadText = (ms: number | null, deadlineMs: number): string =>
-  ms === null ? `> ${formatMs(deadlineMs)}` : formatMs(ms);
 
 /** A latency percentile as objectives judge it; "failed" where so many operations did that it falls among them. */
 export function latencyText(

@@ -1,4 +1,5 @@
-import { unbroken } from "./format.ts";
+/** Keeps a number and its unit on one line. */
+const unbroken = (text: string): string => text.replaceAll(/(\d) (?=ms\b|s\b|min\b|%|[kM]bit)/g, "$1\u00a0");
 
 /** Markup that is already safe to put into a page. */
 export class Html {

@@ -2,7 +2,7 @@ import type { Summary } from "../../schema/summary.ts";
 import { conclusion } from "./conclusion.ts";
 import { plural, sentence } from "./format.ts";
 import { figureText, headline, keyFigures, originOf } from "./opening.ts";
-import { faultsTable, lostWritesTable, objectivesTable, operationsTable, type SummaryTable } from "./tables.ts";
+import { checkerTables, faultsTable, objectivesTable, operationsTable, type SummaryTable } from "./tables.ts";
 
 const signs: Readonly<Record<Summary["verdict"], string>> = { pass: "✅", fail: "❌", invalid: "⚠️" };
 
@@ -18,7 +18,8 @@ export function renderMarkdown(summary: Summary): string {
     keyFigures(summary)
       .map((one) => `**${inline(figureText(one))}** ${inline(one.name)}`)
       .join(" · "),
-    ...[objectivesTable, operationsTable, faultsTable, lostWritesTable].map((make) => summaryTable(make(summary))),
+    ...[objectivesTable, operationsTable, faultsTable].map((make) => summaryTable(make(summary))),
+    ...(summary.checkers ?? []).flatMap((checker) => checkerTables(checker)).map(summaryTable),
     checks(summary),
     `<sub>${inline(originOf(summary))}</sub>`,
   ];

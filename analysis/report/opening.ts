@@ -1,5 +1,6 @@
+import { allCheckers } from "../../checkers/index.ts";
 import type { Summary, Verdict } from "../../schema/summary.ts";
-import { formatCount, formatMs, formatRate, formatRatio } from "./format.ts";
+import { formatMetric, formatMs, formatRate, formatRatio } from "./format.ts";
 
 /** A verdict as a headline, with a sign for those who do not see its colour. */
 export const headline: Readonly<Record<Verdict, { readonly sign: string; readonly word: string }>> = {
@@ -26,12 +27,11 @@ export const figureText = ({ value, format }: KeyFigure): string => (value === u
 
 /** The five or six numbers a reader looks for first; none when results are damaged. */
 export function keyFigures(
-  { metrics, operations, durability }: Pick<Summary, "metrics" | "operations" | "durability">,
+  { metrics, operations }: Pick<Summary, "metrics" | "operations">,
   mostOperations = 2,
 ): KeyFigure[] {
   const all = Object.entries(operations);
   const { success_ratio, failover } = metrics;
-  const { lost, missing = 0 } = durability ?? {};
   const figures: (KeyFigure | false)[] = [
     { name: "achieved rate", value: all.reduce((sum, [, one]) => sum + one.achieved_rate, 0), format: formatRate },
     success_ratio !== undefined && { name: "answered well", value: success_ratio, format: formatRatio },
@@ -44,8 +44,13 @@ export function keyFigures(
       value: failover,
       format: (ms) => (ms === 0 ? "none" : formatMs(ms)),
     },
-    lost !== undefined && { name: "writes lost", value: lost, format: formatCount },
-    missing > 0 && { name: "writes missing at some members", value: missing, format: formatCount },
+    ...allCheckers()
+      .flatMap((checker) => Object.entries(checker.metrics))
+      .map(([metric, { kind, keyFigure }]) => {
+        const value = metrics[metric];
+        const isShown = keyFigure !== undefined && value !== undefined && !(keyFigure.hidesZero && value === 0);
+        return isShown && { name: keyFigure.name, value, format: (shown: number) => formatMetric(kind, shown) };
+      }),
   ];
   return all.length === 0 ? [] : figures.filter((one) => one !== false);
 }

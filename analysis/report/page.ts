@@ -1,27 +1,23 @@
 import { faultTraits } from "../../schema/faults.ts";
 import type { TracesFile } from "../../schema/observed.ts";
-import type { Reason, Summary } from "../../schema/summary.ts";
+import type { CheckerResult, Reason, Summary } from "../../schema/summary.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { memberGrid, spanOf } from "../metrics/members.ts";
 import { timeline } from "../metrics/merge.ts";
-import type { Optional, PeerTables } from "../results/optional.ts";
+import type { Optional } from "../results/optional.ts";
 import type { Analysis } from "../summary.ts";
 import { conclusion } from "./conclusion.ts";
 import { document, type Section } from "./document.ts";
 import { failureRows } from "./failures.ts";
 import { distributionFigure, endOf, type NamedOverlay, timeFigures } from "./figures.ts";
-import { formatCount, formatMs, formatRatio, plural, sentence, spreadText } from "./format.ts";
-import { historySection } from "./history.ts";
+import { formatCount, formatMs, formatRatio, plural, sentence } from "./format.ts";
 import { type Html, html, nothing, type Result, table } from "./html.ts";
 import { linksSection } from "./links.ts";
-import { writesText } from "./lost-writes.ts";
 import { memberFigures, podTables, scopeFigures } from "./members.ts";
 import { figureText, headline, keyFigures, originOf } from "./opening.ts";
 import { ownSection } from "./own.ts";
-import { peersSection } from "./peers.ts";
 import { type Picture, pictureSection } from "./pictures.ts";
-import { replicationSection } from "./replication.ts";
-import { faultsTable, lostWritesTable, objectivesTable, operationsTable, type SummaryTable } from "./tables.ts";
+import { checkerTables, faultsTable, objectivesTable, operationsTable, type SummaryTable } from "./tables.ts";
 import { versionFigure } from "./versions.ts";
 import { traceFigures } from "./waterfall.ts";
 
@@ -30,7 +26,6 @@ export interface Extras {
   readonly overlay?: NamedOverlay | null;
   readonly traces?: Optional<TracesFile>;
   readonly pictures?: readonly Picture[];
-  readonly peers?: Optional<PeerTables>;
 }
 
 /**
@@ -41,7 +36,7 @@ export function renderReport(
   { data, whole, summary }: Pick<Analysis, "data" | "whole" | "summary">,
   extras: Extras = {},
 ): string {
-  const { overlay = null, traces = null, pictures = [], peers = null } = extras;
+  const { overlay = null, traces = null, pictures = [] } = extras;
   const run = whole !== null && whole.totals.size > 0 ? whole : null;
   const grid = run === null ? null : memberGrid(run);
   const points = run === null ? [] : timeline(run.workers, run.spec.phases.warmupMs);
@@ -64,12 +59,9 @@ export function renderReport(
       },
     run && ownSection(run, summary, endOf(points)),
     run && sampled(traces, run),
-    run && peersSection(peers, summary, run),
     run && linksSection(summary, run),
     faults(summary),
-    durability(summary),
-    historySection(summary),
-    replicationSection(summary),
+    ...(summary.checkers ?? []).map((result) => checkerSection(result, summary, whole)),
     pictureSection(pictures),
     validity(summary),
     circumstances(summary, data.experimentSource),
@@ -193,13 +185,10 @@ ${history}
 }
 
 /** The network while each fault lasted. */
-function meanwhile({ faults: all, replication }: Summary): Html {
+function meanwhile({ faults: all }: Summary): Html {
   const rows = all.flatMap(({ kind, meanwhile: found, failover }, position) => {
     if (found == null) return [];
-    const { lasted_ms, operations: due, failed, replication_ms: spread } = found;
-    const times = [spread?.p50, spread?.p99].map((ms) =>
-      ms === undefined ? "none" : spreadText(ms, replication?.deadline_ms ?? 0),
-    );
+    const { lasted_ms, operations: due, failed } = found;
     return [
       [
         `${position + 1}: ${kind}`,
@@ -207,28 +196,27 @@ function meanwhile({ faults: all, replication }: Summary): Html {
         formatCount(due),
         failed === 0 ? "none" : `${formatCount(failed)} (${formatRatio(failed / due, 1)})`,
         failover.threshold_ms === null ? "unknown" : formatMs(failover.threshold_ms),
-        ...(replication === undefined ? [] : times),
       ],
     ];
   });
-  const lags = replication === undefined ? [] : ["replicated to all, p50:", "p99:"];
   return shown({
     caption: "The network while it lasted, until links were as before or members back",
-    heads: ["fault", "lasted:", "operations due:", "of these failed:", "late means over:", ...lags],
+    heads: ["fault", "lasted:", "operations due:", "of these failed:", "late means over:"],
     rows,
   });
 }
 
-function durability(summary: Summary): Section | null {
-  const { durability: found } = summary;
-  if (found === null) {
-    return null;
-  }
-  const unread = found.keys_unread === 0 ? "" : ` ${plural(found.keys_unread, "key")} could not be read.`;
-  const state = found.lost + (found.missing ?? 0) === 0 ? "good" : "bad";
-  const content = html`<p>${{ state, text: `${sentence(writesText(found))}.` }}${unread}</p>
-${shown(lostWritesTable(summary))}`;
-  return { id: "durability", title: "Durability", content };
+/** Returns the section that a checker draws, or one made of its text, violations and tables. */
+function checkerSection(result: CheckerResult, summary: Summary, whole: WholeRun | null): Section | null {
+  const { name, title, text, violations } = result;
+  const { judgement } = whole?.checked.find(({ checker }) => checker.name === name) ?? {};
+  const texts = text === undefined ? violations.map((one) => one.text) : [text];
+  const state = violations.length === 0 ? "good" : "bad";
+  const lines = texts.map((line) => html`<p>${{ state, text: `${sentence(line)}.` }}</p>\n`);
+  const tables = checkerTables(result).map(shown);
+  const usual = lines.length + tables.length === 0 ? null : html`${lines}${tables}`;
+  const content = judgement?.section === undefined ? usual : judgement.section(summary);
+  return content && { id: name, title, content };
 }
 
 const outcomes: Readonly<Record<Summary["checks"][number]["outcome"], Result>> = {

@@ -1,5 +1,5 @@
 import { endOfFault } from "../../schema/run.ts";
-import type { Summary } from "../../schema/summary.ts";
+import type { CheckerResult, Summary } from "../../schema/summary.ts";
 import { faultText, proofOf } from "./fault-text.ts";
 import {
   disturbedText,
@@ -14,10 +14,8 @@ import {
   hitText,
   latencyText,
   recoveryText,
-  spreadText,
 } from "./format.ts";
 import type { Result } from "./html.ts";
-import { lostWriteCells, lostWriteHeads } from "./lost-writes.ts";
 
 /** A table that the report, the terminal and Markdown have in common. */
 export interface SummaryTable {
@@ -74,34 +72,13 @@ export const faultsTable = ({ faults }: Summary): SummaryTable => ({
   }),
 });
 
-/** Empty where replication was not observed, or nothing was written. */
-export function replicationTable({ replication: found, nodes = [] }: Summary): SummaryTable {
-  const share = (ratio: number | null): string => (ratio === null ? "–" : formatRatio(ratio));
-  const row = (name: string, spread: (typeof nodes)[number]["replication_ms"], ...shares: readonly string[]) => [
-    ...[name, ...shares],
-    ...[spread.p50, spread.p99, spread.p999, spread.max].map((ms) => spreadText(ms, found?.deadline_ms ?? 0)),
-  ];
-  const counts = (count: number, persisted: number | null, replicated: number | null): string[] => {
-    return [formatCount(count), share(persisted), share(replicated)];
-  };
-  return {
-    caption: "From the acknowledgement of a write until it showed there",
-    heads: ["replication to", "accepted:", "persisted:", "replicated:", "p50:", "p99:", "p99.9:", "max:"],
-    rows:
-      found === undefined || found.events === 0
-        ? []
-        : [
-            row("every member", found.all_ms, ...counts(found.events, found.persisted_ratio, found.replicated_ratio)),
-            row(`${found.majority} of ${nodes.length}`, found.majority_ms, "", "", ""),
-            ...nodes.map((node) =>
-              row(node.pod, node.replication_ms, ...counts(node.accepted, node.persisted_ratio, node.replicated_ratio)),
-            ),
-          ],
-  };
-}
-
-export const lostWritesTable = ({ durability }: Summary): SummaryTable => ({
-  caption: "Lost and missing writes",
-  heads: lostWriteHeads,
-  rows: (durability?.examples ?? []).map(lostWriteCells),
-});
+/** Returns the tables of a checker. Proofs of violations are cut to a number of rows. */
+export const checkerTables = (
+  { violations, tables }: CheckerResult,
+  mostProofRows = Number.POSITIVE_INFINITY,
+): SummaryTable[] => [
+  ...violations.flatMap(({ proof }) =>
+    proof === undefined ? [] : { ...proof, rows: proof.rows.slice(0, mostProofRows) },
+  ),
+  ...tables,
+];

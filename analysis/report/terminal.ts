@@ -3,15 +3,7 @@ import type { ObjectiveResult, Reason, Summary, Verdict } from "../../schema/sum
 import { conclusion } from "./conclusion.ts";
 import { failureRows } from "./failures.ts";
 import { plural, sentence } from "./format.ts";
-import { writesText } from "./lost-writes.ts";
-import {
-  faultsTable,
-  lostWritesTable,
-  objectivesTable,
-  operationsTable,
-  replicationTable,
-  type SummaryTable,
-} from "./tables.ts";
+import { checkerTables, faultsTable, objectivesTable, operationsTable, type SummaryTable } from "./tables.ts";
 
 /** Size and colour of the text. */
 export interface RenderOptions {
@@ -26,7 +18,7 @@ export interface RenderOptions {
 type Style = Parameters<typeof styleText>[0];
 type Paint = (style: Style, text: string) => string;
 
-/** Lost writes, and failure messages of each operation, that are shown; the report has more. */
+/** Rows of a proof, and failure messages of each operation, that are shown; the report has more. */
 const mostExamples = 3;
 
 const verdictStyle: Readonly<Record<Verdict, Style>> = { pass: "green", fail: "red", invalid: "yellow" };
@@ -43,8 +35,12 @@ export function renderSummary(summary: Summary, options: RenderOptions): string 
     operations(summary, paint, options.width),
     failures(summary, paint, wrap),
     summaryTable(faultsTable(summary), paint),
-    durability(summary, paint),
-    summaryTable(replicationTable(summary), paint),
+    ...(summary.checkers ?? []).map((checker) =>
+      lines(
+        checker.text === undefined ? "" : `${sentence(clean(checker.text))}.`,
+        ...checkerTables(checker, mostExamples).map((one) => summaryTable(one, paint)),
+      ),
+    ),
     remarks("Warnings", summary.warnings, paint, wrap),
     ending(summary, options, paint),
   ];
@@ -125,15 +121,6 @@ function failures(summary: Summary, paint: Paint, wrap: (text: string, indent: n
     example === undefined ? "" : paint("dim", wrap(`    example answer: ${example}`, 4)),
   ]);
   return rows.length === 0 ? "" : lines(paint("bold", "Most common failures"), ...rows);
-}
-
-function durability(summary: Summary, paint: Paint): string {
-  const { durability: found } = summary;
-  if (found === null) return "";
-  const unread = found.keys_unread === 0 ? "" : ` ${plural(found.keys_unread, "key")} could not be read.`;
-  const examples = lostWritesTable(summary);
-  const some = { ...examples, rows: examples.rows.slice(0, mostExamples) };
-  return lines(`${sentence(writesText(found))}.${unread}`, summaryTable(some, paint));
 }
 
 const visibleLength = (text: string): number => stripVTControlCharacters(text).length;

@@ -1,6 +1,7 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
+import { builtInCheckers } from "../../checkers/index.ts";
 import { InputError, messageOf, refusal } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { parseExperiment } from "../../schema/load.ts";
@@ -26,15 +27,14 @@ import { requireUnchanged } from "./checksums.ts";
 import { type EventTable, readEvents } from "./events.ts";
 import { type MatchingLines, matchingLines } from "./log-lines.ts";
 import { withoutOlderCommands, withoutOlderFields } from "./older.ts";
-import { type FollowedWrites, readReplication } from "./replication-table.ts";
 
 /** The results of one worker, checked. */
 export interface WorkerData {
   readonly index: number;
   readonly result: WorkerResult;
   readonly events: EventTable;
-  /** Null where replication was not observed. */
-  readonly replication: FollowedWrites | null;
+  /** The observations of checkers, by checker name. */
+  readonly observations: Readonly<Record<string, unknown>>;
 }
 
 /** A run folder as far as it could be read; a part is absent exactly when `damage` says why. */
@@ -242,18 +242,14 @@ async function readWorker(
     if (broken !== undefined) throw damaged(file, `operations.${operation}.${broken}`);
   }
   const events = await readPart(folder, `workers/${index}/events.parquet`, (path) => readEvents(path, index));
-  if (spec?.replication === undefined) {
-    return { index, result, events, replication: null };
+  const observations: Record<string, unknown> = { ...result.observations };
+  const read = <T>(name: string, parse: (path: string) => Promise<T>) =>
+    readPart(folder, `workers/${index}/${name}`, parse);
+  for (const checker of builtInCheckers) {
+    if (spec !== null && checker.read !== undefined)
+      observations[checker.name] = await checker.read({ spec, result, read });
   }
-  if (result.replication === undefined) {
-    throw damaged(file, "it does not say how replication was observed, which the run asked for");
-  }
-  const members = spec.endpoints.map(({ ordinal }) => ordinal);
-  const { deadlineMs } = spec.replication;
-  const replication = await readPart(folder, `workers/${index}/replication.parquet`, (path) =>
-    readReplication(path, index, members, deadlineMs),
-  );
-  return { index, result, events, replication };
+  return { index, result, events, observations };
 }
 
 /** Names the first histogram of an operation that cannot be decoded, and why; undefined when all can. */

@@ -1,4 +1,5 @@
-import { eventColumns, replicationColumns } from "../../schema/results.ts";
+import { builtInCheckers } from "../../checkers/index.ts";
+import { eventColumns } from "../../schema/results.ts";
 import { systems } from "../../schema/systems/index.ts";
 import type { ResultTable } from "../../schema/systems/system.ts";
 
@@ -33,9 +34,12 @@ interface SqlTable {
   readonly columns: readonly SqlColumn[];
 }
 
-const definitions: readonly { readonly tables?: Readonly<Record<string, ResultTable>> }[] = Object.values(systems);
+const definitions: readonly { readonly tables?: Readonly<Record<string, ResultTable>> }[] = [
+  ...builtInCheckers,
+  ...Object.values(systems),
+];
 
-/** Tables that only runs of one system have, with the columns of their files. */
+/** The tables of checkers and of single systems, with the columns of their files. */
 export const systemTables: Readonly<Record<string, ResultTable>> = Object.assign(
   {},
   ...definitions.map(({ tables }) => tables),
@@ -167,11 +171,6 @@ export const sqlTables: Readonly<Record<string, SqlTable>> = {
       column("measured_p95_ms", "DOUBLE", "the same, p95"),
       column("measured_bits_per_second", "DOUBLE", "bandwidth; null where it was not measured"),
     ],
-  },
-  replication: {
-    description:
-      "One row an acknowledged write and member (`workers/<i>/replication.parquet`); empty where not observed.",
-    columns: [run, ...fromParquet(replicationColumns)],
   },
   ...Object.fromEntries(Object.entries(systemTables).map(ofSystem)),
 };

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { type DuckDBConnection, DuckDBInstance, type DuckDBValue, StatementType } from "@duckdb/node-api";
 import { InputError, messageOf, refusal } from "../../schema/errors.ts";
 import { plainLink } from "../../schema/links.ts";
-import { eventColumns, replicationColumns, type WorkerResult } from "../../schema/results.ts";
+import { eventColumns, type WorkerResult } from "../../schema/results.ts";
 import { clockDriftMs } from "../checks/clock.ts";
 import { failedOf } from "../metrics/merge.ts";
 import { type RunData, readRun } from "../results/read.ts";
@@ -90,7 +90,7 @@ export class ResultsDatabase {
     await this.#insert("faults", runs.flatMap(faultRows));
     await this.#insert("series", runs.flatMap(seriesRows));
     await this.#insert("links", runs.flatMap(linkRows));
-    const stored = { events: { columns: eventColumns }, replication: { columns: replicationColumns }, ...systemTables };
+    const stored = { events: { columns: eventColumns }, ...systemTables };
     const files: string[] = [];
     for (const [name, { columns }] of Object.entries(stored)) {
       files.push(...(await this.#parquet(name, runs, columns)));

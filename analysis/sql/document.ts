@@ -1,5 +1,6 @@
+import { builtInCheckers } from "../../checkers/index.ts";
 import { metricTexts } from "../../schema/metrics.ts";
-import { eventColumns, replicationColumns } from "../../schema/results.ts";
+import { eventColumns } from "../../schema/results.ts";
 import { table } from "../report/markdown.ts";
 import { type DescribedColumn, sqlTables } from "./columns.ts";
 import { namedQueries } from "./queries.ts";
@@ -28,8 +29,12 @@ const parts: Readonly<Record<string, () => string>> = {
       "Valid as soon as the run ends; no value is null unless it says so. Any reader of parquet opens them.",
       "`workers/<i>/events.parquet`, one row an operation, warm-up included:",
       columnTable(eventColumns, "parquet type"),
-      "`workers/<i>/replication.parquet`, one row an acknowledged write and member, where replication was observed:",
-      columnTable(replicationColumns, "parquet type"),
+      ...builtInCheckers
+        .flatMap(({ tables = {}, read }) => (read === undefined ? [] : Object.entries(tables)))
+        .flatMap(([name, { description, columns }]) => [
+          `\`workers/<i>/${name}.parquet\`, ${description.replace(/^One/, "one")}`,
+          columnTable(columns, "parquet type"),
+        ]),
       "# Tables of `orrery sql`",
       ...Object.entries(sqlTables).map(
         ([name, { description, columns }]) => `## ${name}\n\n${description}\n\n${columnTable(columns)}`,

@@ -1,6 +1,6 @@
 import type { Comparison, MetricComparison, RunRecord } from "../../schema/comparison.ts";
 import { InputError } from "../../schema/errors.ts";
-import type { MetricKind } from "../../schema/metrics.ts";
+import type { MetricKind } from "../../schema/metric-names.ts";
 import { isAt, type StudyRecord, settingsText } from "../../schema/study/record.ts";
 import { parseDuration, parseRate } from "../../schema/units.ts";
 import {

@@ -47,7 +47,7 @@ export interface ListedExperiment {
 /** The fields that a list needs: reading all of them takes several times as long. */
 const listed = summarySchema
   .pick({
-    ...{ verdict: true, started: true, target: true, valid: true, metrics: true, durability: true },
+    ...{ verdict: true, started: true, target: true, valid: true, metrics: true },
     ...{ operations: true, objectives: true, reasons: true },
   })
   .strip();

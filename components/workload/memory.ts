@@ -1,5 +1,5 @@
+import { sampledKeysOf } from "../../checkers/durability/sample-size.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import { sampledKeysOf } from "../../schema/loss-sample.ts";
 import { levelsOf, scheduleOf } from "../../schema/schedule.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { averageSize } from "../../schema/value-sizes.ts";

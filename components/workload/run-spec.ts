@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { addedCheckersOf, checkersOf } from "../../checkers/index.ts";
 import { changesOfNumber, inOrder, mostMembers } from "../../schema/actions.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/fault-definition.ts";
@@ -43,7 +44,7 @@ export interface RunPlace {
 export function planRun(experiment: Experiment, run: string, place: RunPlace): RunSpec {
   const { workload, actions } = experiment;
   const faults = experiment.faults.flatMap(occurrences);
-  const { replication } = experiment.observe;
+  const checkers = addedCheckersOf(systemOf(experiment.network)).map(({ name }) => name);
   const expressions = requiredExpressions(experiment);
   return {
     schema: runSpecVersion,
@@ -71,7 +72,8 @@ export function planRun(experiment: Experiment, run: string, place: RunPlace): R
     ...(changesOfNumber(actions).length === 0
       ? {}
       : { members: systemOf(experiment.network).members(experiment.network) }),
-    ...(replication === undefined ? {} : { replication: { deadlineMs: replication.deadline } }),
+    ...checkerPlans(experiment).reduce((all, { spec }) => Object.assign(all, spec), {}),
+    ...(checkers.length > 0 && { checkers }),
     ...(place.linkAgents === undefined ? {} : { linkAgents: { ...place.linkAgents, ...profileOf(experiment, place) } }),
     ...(place.memberAgents && { memberAgents: place.memberAgents }),
     ...(keepsLogs(experiment) && { logs: { limitBytes: logLimitBytes } }),
@@ -206,6 +208,9 @@ export function runDeadlineSeconds(experiment: Experiment): number {
 const timeAroundLoad = ({ network, workload }: Experiment) =>
   systemOf(network).timeAroundLoad?.(workload.parameters) ?? { beforeMs: 0, afterMs: 0 };
 
-/** Time drivers may wait after the load: until writes show everywhere, and for the system's own checks. */
+const checkerPlans = (experiment: Experiment) =>
+  checkersOf(systemOf(experiment.network)).flatMap((checker) => checker.plan?.(experiment) ?? []);
+
+/** The time that drivers may need after the load, for checkers and for the system's own measurements. */
 const afterLoadMs = (experiment: Experiment): number =>
-  (experiment.observe.replication?.deadline ?? 0) + timeAroundLoad(experiment).afterMs;
+  checkerPlans(experiment).reduce((sum, plan) => sum + plan.afterLoadMs, timeAroundLoad(experiment).afterMs);

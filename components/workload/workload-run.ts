@@ -29,6 +29,8 @@ export interface WorkloadRunArgs {
   readonly experiment: Experiment;
   /** Run id: lower-case letters, digits and dashes. */
   readonly run: string;
+  /** The code of the project's own checkers, by file name. */
+  readonly checkers?: Readonly<Record<string, string>> | undefined;
   readonly namespace: NamespaceHandle;
   readonly target: ClusterTarget;
   readonly network: NetworkHandle;
@@ -73,7 +75,11 @@ export class WorkloadRun extends pulumi.ComponentResource {
     const program = new Program({ name, owner, run: args.run, namespace: args.namespace, opts: { parent: this } });
     const spec = new k8s.core.v1.ConfigMap(
       `${name}-spec`,
-      { metadata: program.metadata(`run-${args.run}`), immutable: true, data: { "spec.json": specDocument(args) } },
+      {
+        metadata: program.metadata(`run-${args.run}`),
+        immutable: true,
+        data: { "spec.json": specDocument(args), ...args.checkers },
+      },
       { parent: this },
     );
     const token = new k8s.core.v1.Secret(

@@ -9,4 +9,5 @@ export default {
       connector: new URL("./echo/connector.ts", import.meta.url),
     },
   ],
+  checkers: [new URL("./server-errors.ts", import.meta.url)],
 } satisfies OrreryConfig;

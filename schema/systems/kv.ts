@@ -1,8 +1,8 @@
 import { z } from "zod";
+import { sampledKeysOf, sampledShare } from "../../checkers/durability/sample-size.ts";
 import { usualFaults, volumeFaults } from "../faults.ts";
 import { type Finding, orLess, orMore } from "../fixes.ts";
 import { networkLinks } from "../link-profiles.ts";
-import { sampledKeysOf, sampledShare } from "../loss-sample.ts";
 import { levelsOf, scheduleOf } from "../schedule.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
 import { averageSize, type ValueSizes, valueSizeSchema } from "../value-sizes.ts";

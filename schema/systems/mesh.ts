@@ -1,18 +1,12 @@
 import { z } from "zod";
-import type { Edit } from "../errors.ts";
 import { usualFaults } from "../faults.ts";
 import { type Finding, found, orMore } from "../fixes.ts";
 import { networkLinks } from "../link-profiles.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
-import { peerTables } from "./peer-tables.ts";
 import { defineSystem, type Load, nodeSelectorTerms, secretPath } from "./system.ts";
 
 /** Ways to connect peers, see nodes/mesh/src/graph.rs. */
 const graphs = ["full", "ring", "star", "tree", "random", "local"] as const;
-
-/** Up to so many peers, the latency between each two is a metric; of more, the table `pairs` has it. */
-export const mostPairedPeers = 24;
-const ordinals = Array.from({ length: mostPairedPeers }, (_, ordinal) => String(ordinal));
 
 /** Most that two cores can carry; with more updates a second, peers wait for the machine, not for the network. */
 const mostUpdatesPerSecond = 60_000;
@@ -25,25 +19,9 @@ export const mesh = defineSystem({
   operations: ["read", "write"],
   writes: ["write"],
   judged: { lost_writes: ["write"], replication: [] },
-  metricProblem,
+  reportsDelivery: true,
   // Peers measure the load themselves, by their own clocks.
   faults: [...usualFaults.filter((kind) => kind !== "clock"), "rewire"],
-  metrics: {
-    /** From a peer's write until another peer had it, the median of all pairs; scopes are who wrote and who received. */
-    message_latency: { kind: "duration", merge: "largest", scopes: ordinals },
-    message_latency_p99: { kind: "duration", merge: "largest" },
-    /** The same between neighbours, the median. */
-    neighbour_latency: { kind: "duration", merge: "largest" },
-    /** Writes by the plan that came to every other peer, by all. */
-    delivered_ratio: { kind: "ratio", merge: "share" },
-    /** Longest time between two writes of a peer by the plan; twice as long when it left one out. */
-    write_gap: { kind: "duration", better: "lower", threshold: 1, merge: "largest" },
-    /** From the end of a fault, or the start of a peer that was killed, until the last peer had everything again. */
-    resync_time: { kind: "duration", ofFaults: true, merge: "largest" },
-    /** Bytes sent to peers that had been away, by those of whole documents. */
-    resync_bytes_ratio: { kind: "ratio", better: "lower", merge: "share" },
-  },
-  tables: peerTables,
   series: [
     { name: "mesh_links", title: "Neighbours of a peer", unit: "short", query: "orrery_mesh_links", label: "pod" },
     {
@@ -163,27 +141,6 @@ export const mesh = defineSystem({
     fix: "Documents are in memory only. A peer that is cut off or paused keeps its own and gets what it missed.",
   },
 });
-
-function metricProblem(
-  { name, scopes }: { readonly name: string; readonly scopes: readonly string[] },
-  { peers }: { readonly peers: number },
-  { parameters: { interval }, phases: { measure } }: Load<{ readonly interval: number }>,
-): { readonly rule: string; readonly fix?: Edit } | undefined {
-  if (name === "write_gap" && interval >= measure) {
-    const rule = `each peer writes once in ${interval} ms, so none writes twice in a measure phase of ${measure} ms.`;
-    return { rule, fix: { "workload.parameters.interval": `${Math.floor(measure / 10)}ms` } };
-  }
-  const rule = scopes.length === 0 ? undefined : pairProblem(peers, scopes);
-  return rule === undefined ? undefined : { rule };
-}
-
-/** The latency of messages is known for each two of a few peers. */
-function pairProblem(peers: number, [writer, reader]: readonly string[]): string | undefined {
-  if (peers > mostPairedPeers) return `${peers} peers are not measured in pairs; up to ${mostPairedPeers} are.`;
-  if (reader === undefined || reader === writer) return "it is measured from one peer to another, as in 0.1.";
-  const missing = [writer, reader].find((ordinal) => Number(ordinal) >= peers);
-  return missing === undefined ? undefined : `there is no peer ${missing} among ${peers}.`;
-}
 
 interface Shape {
   readonly graph: (typeof graphs)[number];

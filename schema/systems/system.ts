@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { CheckedSystem } from "../../checkers/index.ts";
 import type { Edit, Problem } from "../errors.ts";
 import type { FaultKind, MemberFaultKind } from "../faults.ts";
 import type { Finding } from "../fixes.ts";
@@ -65,7 +66,7 @@ export interface Series {
 /** A column of a parquet file. */
 export interface TableColumn {
   readonly name: string;
-  readonly type: "STRING" | "INT32" | "DOUBLE" | "TIMESTAMP";
+  readonly type: "STRING" | "INT32" | "INT64" | "DOUBLE" | "TIMESTAMP";
   readonly nullable: boolean;
   readonly description: string;
 }
@@ -210,7 +211,7 @@ export interface SystemDefinition<
 /** Parts of a definition that experiments can describe. */
 export type Described = Pick<
   SystemDefinition<string, z.ZodType<AnySection<string>>, z.ZodType>,
-  "operations" | "writes" | "judged" | "linearizable"
+  "operations" | "writes" | keyof CheckedSystem
 >;
 
 const noParameters = z.strictObject({}).prefault({});

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { isLinearizable } from "../../analysis/history/search.ts";
+import { isLinearizable } from "../../checkers/linearizability/search.ts";
 import { execute } from "../support/cli.ts";
 import { goEnvironment } from "../support/go.ts";
 import { type Register, simulateRegister } from "../support/register.ts";

@@ -1,5 +1,6 @@
 import { parquetWriteFile } from "hyparquet-writer";
-import type { eventColumns, replicationColumns } from "../../schema/results.ts";
+import type { replicationColumns } from "../../checkers/replication/columns.ts";
+import type { eventColumns } from "../../schema/results.ts";
 
 type Column = (typeof eventColumns | typeof replicationColumns)[number];
 type Row = Readonly<Record<string, unknown>>;

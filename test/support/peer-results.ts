@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { peerTables } from "../../schema/systems/peer-tables.ts";
+import { peerTables } from "../../checkers/delivery/tables.ts";
 import { writeTable } from "../../workloads/core/tables.ts";
 import { uniformRandom } from "./random.ts";
 

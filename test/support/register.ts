@@ -1,4 +1,4 @@
-import type { Access } from "../../analysis/history/search.ts";
+import type { Access } from "../../checkers/linearizability/search.ts";
 import { uniformRandom } from "./random.ts";
 
 export type Served = Access & { readonly client: number };

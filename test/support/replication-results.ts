@@ -1,4 +1,5 @@
-import { type ReplicationResult, replicationColumns } from "../../schema/results.ts";
+import { replicationColumns } from "../../checkers/replication/columns.ts";
+import type { ReplicationResult } from "../../schema/results.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
 import { type SimulatedOperation, startAtMs } from "./operation-results.ts";
 import { writeRows } from "./parquet.ts";

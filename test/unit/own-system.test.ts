@@ -3,6 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { text as textOf } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
 import { fileListSchema } from "../../schema/run.ts";
@@ -12,7 +13,7 @@ import { Stage } from "./workloads/support/processes.ts";
 
 // The project of examples/own-system, with this checkout in place of the installed package.
 
-const entries = ["system", "components", "connector"];
+const entries = ["system", "components", "connector", "checker"];
 
 let project: string;
 beforeAll(async () => {
@@ -104,50 +105,92 @@ test.each([
   expect(refused).toMatchObject({ code: 3, stderr: expect.stringMatching(message) });
 });
 
-test("drivers get its connector with all that it imports, and a run ends in a verdict and a report", async () => {
-  const member = createServer((request, answer) => request.pipe(answer));
-  await new Promise<void>((listening) => member.listen(0, "127.0.0.1", listening));
-  onTestFinished(() => void member.closeAllConnections());
-  onTestFinished(() => void member.close());
-  const image = await driverImage();
-  onTestFinished(() => rm(image, { recursive: true }));
-  const stage = await Stage.set(image);
-  onTestFinished(() => stage.clear());
-  stage.kubernetes.create("echo-0", true);
-  const { port } = member.address() as AddressInfo;
-  const spec = stage.publish({
-    ...{ experiment: "echo", system: "echo", operations: { say: 1 }, parameters: {} },
-    arrival: { kind: "open", ratePerSecond: 100, process: "uniform" },
-    endpoints: [{ group: "echo", ordinal: 0, pod: "echo-0", url: `http://127.0.0.1:${port}` }],
-  });
-  const conductor = await stage.startConductor();
-  const driver = await stage.startDriver(spec);
-  expect(await driver.exitCode(), driver.output).toBe(0);
-  await stage.untilComplete(spec.run, conductor);
+test.each([
+  ["pass", 0],
+  ["fail", 1],
+])(
+  "drivers get its connector and its checker, and a run ends in %s with %d server errors",
+  async (verdict, errors) => {
+    const member = createServer(async (request, answer) => {
+      const body = await textOf(request);
+      answer.writeHead(errors > 0 && body === "word 100" ? 500 : 200).end(body);
+    });
+    await new Promise<void>((listening) => member.listen(0, "127.0.0.1", listening));
+    onTestFinished(() => void member.closeAllConnections());
+    onTestFinished(() => void member.close());
+    const image = await driverImage();
+    onTestFinished(() => rm(image, { recursive: true }));
+    const stage = await Stage.set(image);
+    onTestFinished(() => stage.clear());
+    stage.kubernetes.create("echo-0", true);
+    const { port } = member.address() as AddressInfo;
+    const spec = stage.publish({
+      ...{ experiment: "echo", system: "echo", operations: { say: 1 }, parameters: {}, checkers: ["server-errors"] },
+      arrival: { kind: "open", ratePerSecond: 100, process: "uniform" },
+      endpoints: [{ group: "echo", ordinal: 0, pod: "echo-0", url: `http://127.0.0.1:${port}` }],
+    });
+    const { stdout } = await orrery("render", "echo.yaml", "--json");
+    await writeFile(join(stage.folder, "checker-server-errors.mjs"), bundleIn(stdout));
+    const conductor = await stage.startConductor();
+    const driver = await stage.startDriver(spec);
+    expect(await driver.exitCode(), driver.output).toBe(0);
+    await stage.untilComplete(spec.run, conductor);
 
-  const folder = join(project, "results", "echo", spec.run);
-  const { files } = fileListSchema.parse(await (await stage.ask(spec.run, "files")).json());
-  for (const { path } of files) {
-    await mkdir(dirname(join(folder, path)), { recursive: true });
-    await writeFile(join(folder, path), await stage.file(spec.run, path));
-  }
-  const written = await readFile(join(project, "echo.yaml"), "utf8");
-  const short = written
-    .replace(/faults:\n.*\n/, "")
-    .replace("min: 1000", "min: 200")
-    .replace("warmup: 2s, measure: 10s", "warmup: 500ms, measure: 2s");
-  await writeFile(join(folder, "experiment.yaml"), short);
-  const report = await orrery("report", `echo/${spec.run}`, "--json");
-  expect(report.code, report.stderr).toBe(0);
-  const summary = summarySchema.parse(JSON.parse(await readFile(join(folder, "summary.json"), "utf8")));
-  expect(summary).toMatchObject({ system: "echo", verdict: "pass", metrics: { words: 250, success_ratio: 1 } });
-  expect(await readFile(join(folder, "report.html"), "utf8")).toContain("metrics that only this system has");
-}, 120_000);
+    const folder = join(project, "results", "echo", spec.run);
+    const { files } = fileListSchema.parse(await (await stage.ask(spec.run, "files")).json());
+    for (const { path } of files) {
+      await mkdir(dirname(join(folder, path)), { recursive: true });
+      await writeFile(join(folder, path), await stage.file(spec.run, path));
+    }
+    const written = await readFile(join(project, "echo.yaml"), "utf8");
+    const short = written
+      .replace(/faults:\n.*\n/, "")
+      .replace("min: 1000", "min: 200")
+      .replace("warmup: 2s, measure: 10s", "warmup: 500ms, measure: 2s");
+    await writeFile(join(folder, "experiment.yaml"), short);
+    const report = await orrery("report", `echo/${spec.run}`, "--json");
+    expect(report.stderr).not.toMatch(/error:/i);
+    const summary = summarySchema.parse(JSON.parse(await readFile(join(folder, "summary.json"), "utf8")));
+    expect(summary).toMatchObject({ system: "echo", verdict, metrics: { words: 250 - errors, server_errors: errors } });
+    expect(await readFile(join(folder, "report.html"), "utf8")).toContain("metrics that only this system has");
+  },
+  120_000,
+);
+
+test.each([
+  [
+    "misspelled field",
+    (text: string) => text.replace("violations: {", "violation: {"),
+    /not a checker[\s\S]*"violation"/,
+  ],
+  [
+    "metric that exists",
+    (text: string) => text.replaceAll("server_errors", "lost_writes"),
+    /metric lost_writes already exists/,
+  ],
+  ["violation without a bound", (text: string) => text.replace(", max: 0", ""), /needs .* min or max/],
+])("a checker with a %s is refused before anything is deployed", async (_, change, message) => {
+  const file = join(project, "server-errors.ts");
+  const text = await readFile(file, "utf8");
+  onTestFinished(() => writeFile(file, text));
+  await writeFile(file, change(text));
+  expect(await orrery("render", "echo.yaml")).toMatchObject({ code: 3, stderr: expect.stringMatching(message) });
+});
+
+/** Returns the code of the checker in the ConfigMap of a rendered run. */
+function bundleIn(rendered: string): string {
+  const schema = z.object({
+    "spec.json": z.string().includes('"server-errors"'),
+    "checker-server-errors.mjs": z.string(),
+  });
+  const found = resourcesSchema.parse(JSON.parse(rendered)).find(({ inputs }) => schema.safeParse(inputs.data).success);
+  return schema.parse(found?.inputs.data)["checker-server-errors.mjs"];
+}
 
 /** A folder like /app of the driver image, with the connector's ConfigMap where it is mounted. */
 async function driverImage(): Promise<string> {
   const app = await mkdtemp(join(tmpdir(), "orrery-driver-image-"));
-  for (const name of ["workloads", "schema", "nodes/shared", "package.json"]) {
+  for (const name of ["workloads", "checkers", "schema", "nodes/shared", "package.json"]) {
     await cp(resolve(name), join(app, name), { recursive: true });
   }
   await symlink(resolve("node_modules"), join(app, "node_modules"));

@@ -13,9 +13,8 @@ export async function writeTable(file: string, { columns, rows }: Table): Promis
   await writeParquet(file, columns, [(name) => rows.map((row) => row[name] ?? null)]);
 }
 
-interface Column<Name> extends Pick<TableColumn, "nullable"> {
+interface Column<Name> extends Pick<TableColumn, "nullable" | "type"> {
   readonly name: Name;
-  readonly type: TableColumn["type"] | "INT64";
 }
 
 /** Writes a parquet file, one group of rows after the other. Each group gives the data of a column by its name. */

@@ -1,17 +1,16 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import type { BuiltInChecker, BuiltInRecording } from "../../checkers/checker.ts";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type Measurements, type WorkerResult, workerResultSchema, workerResultVersion } from "../../schema/results.ts";
 import type { PhaseName, RunSpec } from "../../schema/run.ts";
-import { deliveryLimitMs, joinLimitMs, readBackLimitMs } from "../../schema/time-limits.ts";
+import { deliveryLimitMs, joinLimitMs } from "../../schema/time-limits.ts";
 import { type Clock, shiftedClock, sleepUntil, systemClock, wallLeadMs } from "./clock.ts";
 import { type ClockOffset, ConductorClient } from "./conductor-client.ts";
 import { type Connector, loadConnector } from "./connector.ts";
 import { watchCpuSupply } from "./cpu-supply.ts";
-import { checkDurability, readerOf } from "./durability.ts";
 import { EventLog } from "./events.ts";
 import { secretsIn } from "./failures.ts";
 import { cpuBetween, EventLoopWatch, readCpu } from "./health.ts";
@@ -19,12 +18,10 @@ import { summaryMs } from "./histogram.ts";
 import { watchIdle } from "./idle.ts";
 import { type Completed, Load, type LoadObserver } from "./load.ts";
 import { all } from "./observers.ts";
-import { seededRandom } from "./random.ts";
 import { Recorder } from "./recorder.ts";
-import { ReplicationWatch } from "./replication.ts";
+import { loadCheckers, startRecorders } from "./recorders.ts";
 import { type Tables, writeTable } from "./tables.ts";
 import { type BeginTelemetry, loadTelemetry } from "./telemetry/load.ts";
-import { WriteLog } from "./write-log.ts";
 
 /** Input of one worker. */
 export interface WorkerTask {
@@ -33,13 +30,13 @@ export interface WorkerTask {
   readonly token: string;
   readonly pod: string;
   readonly node: string;
+  /** The folder that holds the run specification. */
+  readonly specFolder: string;
   /** Folder of the network's credentials. */
   readonly credentials?: string | undefined;
 }
 
 const clockLimitMs = 5_000;
-/** A worker whose pod is being removed has 30 s altogether. */
-const stoppedReadBackLimitMs = 5_000;
 
 /**
  * Runs one worker from the barrier to the delivery of its results.
@@ -51,6 +48,7 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
   const { spec, worker } = task;
   const connector = await (await loadConnector(spec.system)).connect(spec, { worker, credentials: task.credentials });
   const secrets = [...(connector.secrets ?? []), ...(await secretsIn(task.credentials))];
+  const checkers = await loadCheckers(spec, task.specFolder);
   const conductor = new ConductorClient({ url: spec.conductorUrl, run: spec.run, token: task.token, worker });
   const beginTelemetry = await loadTelemetry(spec, task, connector);
   const folder = await mkdtemp(join(tmpdir(), "orrery-driver-"));
@@ -65,6 +63,7 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
     log("info", "every worker is there", { worker, startAtMs, ...offset });
     const measured = await measure(task, {
       connector,
+      checkers,
       conductor,
       startAtMs,
       offset,
@@ -88,6 +87,7 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
 }
 
 interface Session {
+  readonly checkers: readonly BuiltInChecker[];
   readonly connector: Connector;
   /** Values that are removed from failure messages. */
   readonly secrets: readonly string[];
@@ -108,7 +108,7 @@ interface Session {
 interface Measured {
   readonly result: WorkerResult;
   readonly events: EventLog;
-  readonly replication: ReplicationWatch | undefined;
+  readonly files: NonNullable<BuiltInRecording["files"]>;
   readonly tables: Tables;
 }
 
@@ -120,8 +120,16 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
   const endUs = measureUs + Math.round(spec.phases.measureMs * 1000);
   const events = new EventLog(worker, spec.run);
   const recorder = new Recorder(Object.keys(spec.operations), startUs, measureUs, events, session.secrets);
-  const writes = new WriteLog();
-  const replication = watchReplication(task, session, clock);
+  const { connector, stop, over } = session;
+  const recorders = await startRecorders(session.checkers, {
+    spec,
+    index: worker,
+    connector,
+    clock,
+    stop,
+    over,
+    hung: (): number => load.hung,
+  });
   const telemetry = session.beginTelemetry(measureUs);
   const observer: LoadObserver = {
     offered: recorder.offered.bind(recorder),
@@ -129,8 +137,7 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
     dropped: recorder.dropped.bind(recorder),
     completed: (done: Completed) => {
       recorder.completed(done);
-      writes.completed(done);
-      replication?.completed(done, done.intendedUs >= measureUs);
+      recorders.completed(done, done.intendedUs >= measureUs);
     },
   };
   const observers = telemetry === undefined ? observer : all(observer, telemetry.observer);
@@ -160,12 +167,11 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
   const loadEndedUs = clock.nowUs();
   const clockReading = await readClockAgain(session);
   await sleepUntil(clock, endUs + spec.phases.cooldownMs * 1000, session.stop);
-  const durability = await readBack(task, session, writes, load.hung);
-  await replication?.settled(session.stop);
+  await recorders.afterLoad();
   const faults = () => session.conductor.faults(deliveryLimitMs);
   Object.assign(own, await session.connector.measureAfter?.(session.stop, faults));
   const tables = (await session.connector.tables?.()) ?? {};
-  const replicated = await replication?.stop();
+  const { result: recorded, files } = await recorders.finish();
   ended.abort();
   await reports;
   const sent = await telemetry?.finish();
@@ -186,12 +192,11 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
       inFlightLimit: load.maxInFlight,
       ...(idle === undefined ? {} : { idle }),
     },
-    durability,
-    ...(replicated === undefined ? {} : { replication: replicated }),
+    ...recorded,
     ...(Object.keys(own).length === 0 ? {} : { own }),
     ...(sent === undefined ? {} : { telemetry: sent }),
   });
-  return { result, events, replication, tables };
+  return { result, events, files, tables };
 }
 
 /** Compares the clocks once more; a conductor that stays away costs this reading, not the results. */
@@ -202,19 +207,6 @@ async function readClockAgain({ conductor, offset, wallLead, stop }: Session): P
     return null;
   });
   return { ...offset, end, wallStepMs: wallLeadMs() - wallLead };
-}
-
-/** Follows writes to every member where the run asks for it. */
-function watchReplication({ spec, worker }: WorkerTask, { connector, over }: Session, clock: Clock) {
-  if (spec.replication === undefined) {
-    return undefined;
-  }
-  const observe = connector.observe?.bind(connector);
-  if (observe === undefined) {
-    throw new Error(`members of ${spec.system} have no feed; drop observe.replication from the experiment.`);
-  }
-  const { endpoints, timeoutMs } = spec;
-  return new ReplicationWatch({ endpoints, timeoutMs, worker, ...spec.replication }, observe, clock, over);
 }
 
 /** The phases as planned, cut off where the worker was stopped. */
@@ -256,55 +248,22 @@ async function reportProgress(
   }
 }
 
-/** Null when the system cannot be checked, or when a write may have been made that nobody knows of. */
-async function readBack(
-  { spec, worker }: WorkerTask,
-  { connector, stop }: Session,
-  writes: WriteLog,
-  hung: number,
-): Promise<WorkerResult["durability"]> {
-  const reader = readerOf(connector, spec.endpoints);
-  if (reader === undefined) {
-    return null;
-  }
-  if (hung > 0) {
-    log("error", "operations never settled; lost writes cannot be told", { operations: hung });
-    return null;
-  }
-  const beganMs = performance.now();
-  const limitMs = stop.aborted ? stoppedReadBackLimitMs : readBackLimitMs;
-  const { result, reasons } = await checkDurability(writes, reader, {
-    run: spec.run,
-    random: seededRandom(spec.seed, worker),
-    timePassed: () => (performance.now() - beganMs) / limitMs,
-    pause: () => sleep(100),
-  });
-  if (result.keysUnread > 0) {
-    log("warn", "keys could not be read back", { keys: result.keysUnread, reasons });
-  }
-  return result;
-}
-
 async function deliver(
   conductor: ConductorClient,
   folder: string,
-  { result, events, replication, tables }: Measured,
+  { result, events, files, tables }: Measured,
 ): Promise<void> {
-  const eventsFile = join(folder, "events.parquet");
-  await events.write(eventsFile);
-  await conductor.deliver("events.parquet", eventsFile, deliveryLimitMs);
-  if (replication !== undefined) {
-    const replicationFile = join(folder, "replication.parquet");
-    await replication.write(replicationFile);
-    await conductor.deliver("replication.parquet", replicationFile, deliveryLimitMs);
+  const writers: Measured["files"] = {
+    "events.parquet": (path) => events.write(path),
+    ...files,
+    ...Object.fromEntries(
+      Object.entries(tables).map(([name, table]) => [`${name}.parquet`, (path: string) => writeTable(path, table)]),
+    ),
+    "worker.json": (path) => writeFile(path, `${JSON.stringify(result)}\n`),
+  };
+  for (const [name, write] of Object.entries(writers)) {
+    await write(join(folder, name));
+    await conductor.deliver(name, join(folder, name), deliveryLimitMs);
   }
-  for (const [name, table] of Object.entries(tables)) {
-    const file = join(folder, `${name}.parquet`);
-    await writeTable(file, table);
-    await conductor.deliver(`${name}.parquet`, file, deliveryLimitMs);
-  }
-  const resultFile = join(folder, "worker.json");
-  await writeFile(resultFile, `${JSON.stringify(result)}\n`);
-  await conductor.deliver("worker.json", resultFile, deliveryLimitMs);
   await conductor.done(deliveryLimitMs);
 }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import type { RunSpec } from "../../schema/run.ts";
 import { portOf } from "../../schema/systems/custom-pods.ts";
 import { methodOf, type Operation } from "../../schema/systems/custom-requests.ts";
@@ -10,7 +11,6 @@ import type { Answer, Attempt } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { Members } from "../core/members.ts";
 import { seededRandom } from "../core/random.ts";
-import { type ChosenKey, SampledKeys } from "../core/sampled-keys.ts";
 import { valueMaker } from "../core/values.ts";
 import { compileBearing } from "./bearing.ts";
 import { compileMeaning, type Meaning } from "./meaning.ts";

@@ -1,5 +1,6 @@
 import { Agent } from "undici";
 import { z } from "zod";
+import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import type { Endpoint, RunSpec } from "../../schema/run.ts";
 import { keyDistribution } from "../../schema/systems/system.ts";
 import { plannedValueSizes, sizeAt } from "../../schema/value-sizes.ts";
@@ -10,7 +11,6 @@ import { connectWithin } from "../core/http-connection.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { type Asked, Members } from "../core/members.ts";
 import { seededRandom } from "../core/random.ts";
-import { type ChosenKey, SampledKeys } from "../core/sampled-keys.ts";
 import { valueMaker } from "../core/values.ts";
 import { followFeed } from "./feed.ts";
 import { statusOf } from "./status.ts";

@@ -2,9 +2,9 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
+import { type Report, reportSchema } from "../../checkers/delivery/reports.ts";
 import { type CheckServer, checkRules } from "../core/conformance.ts";
 import { jsonOf } from "../core/exchange.ts";
-import { type Report, reportSchema } from "./reports.ts";
 
 const requestLimitMs = 10_000;
 /** Time for a plan to be carried out, beyond its own length, and for writes to come from one peer to another. */

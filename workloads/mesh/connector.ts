@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
+import { delivery } from "../../checkers/delivery/checker.ts";
+import { type Report, Reports, reportSchema } from "../../checkers/delivery/reports.ts";
+import { SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint, RunSpec } from "../../schema/run.ts";
-import { mesh } from "../../schema/systems/mesh.ts";
 import type { ConnectOptions, Connector, Member, OperationContext, Outcome } from "../core/connector.ts";
 import { jsonOf, type MemberRequest } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
-import { SampledKeys } from "../core/sampled-keys.ts";
 import { valueMaker } from "../core/values.ts";
-import { type Report, Reports, reportSchema } from "./reports.ts";
 
 /** The load parameters of schema/systems/mesh.ts as the plan resolves them: ms and bytes. */
 const parametersSchema = z.strictObject({
@@ -117,7 +117,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
           measureAfter: async (stop, faults) => {
             if (problem !== undefined) {
               const nothing = { problem };
-              return Object.fromEntries(Object.keys(mesh.metrics).map((metric) => [metric, nothing]));
+              return Object.fromEntries(Object.keys(delivery.metrics).map((metric) => [metric, nothing]));
             }
             const all = await collect(peers, AbortSignal.any([stop, AbortSignal.timeout(reportLimitMs)]));
             reports = new Reports(spec, all, spec.faults.length === 0 ? [] : await faults());

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
+import { SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run.ts";
 import { deployGas, putGas, transferGas } from "../../schema/systems/quorum-gas-costs.ts";
 import { contractLimitMs } from "../../schema/systems/quorum-network.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";
 import { seededRandom } from "../core/random.ts";
-import { SampledKeys } from "../core/sampled-keys.ts";
 import { valueMaker } from "../core/values.ts";
 import { type Account, ownAccounts } from "./accounts.ts";
 import { followFeed } from "./feed.ts";

@@ -13,6 +13,7 @@ export const connect: ConnectorModule["connect"] = async ({ endpoints }) => {
         const { attempt, member, attempts } = await members.ask(request, remainingMs);
         const how = { endpoint: member.endpoint.ordinal, attempts };
         if (attempt.kind === "failure") return { ok: false, code: attempt.code, ...how };
+        if (attempt.status !== 200) return { ok: false, code: `http_${attempt.status}`, ...how };
         words += 1;
         return attempt.body === body ? { ok: true, ...how } : { ok: false, code: "misheard", ...how };
       },

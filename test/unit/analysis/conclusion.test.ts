@@ -16,7 +16,16 @@ await rm(folder, { recursive: true });
 const [fault] = summary.faults;
 if (fault === undefined) throw new Error("the run has no fault");
 const busy: Reason = { check: "busy", text: "Worker 0 was held up 2 s.", fix: "Add CPU.", machine: true };
-const lost: Summary["durability"] = { acknowledged: 1_088, keys_checked: 90, keys_unread: 0, lost: 3 };
+const violation = {
+  kind: "lost-writes",
+  description: "Writes were lost.",
+  text: "3 were lost",
+  at_ms: null,
+  allowed: false,
+};
+const checkers = [
+  { name: "durability", title: "Durability", text: "3 of 90 writes were lost", violations: [violation], tables: [] },
+];
 const missed = {
   metric: "lost_writes",
   kind: "count",
@@ -64,9 +73,7 @@ describe("a fault", () => {
 });
 
 test("without faults the share of answers is told", () => {
-  expect(conclusion({ ...summary, faults: [], durability: null })).toBe(
-    "the network answered 98.3 % of 1,000 operations.",
-  );
+  expect(conclusion({ ...summary, faults: [], checkers: [] })).toBe("the network answered 98.3 % of 1,000 operations.");
 });
 
 describe("a failure", () => {
@@ -76,8 +83,8 @@ describe("a failure", () => {
     expect(conclusion(failed)).toMatch(/^.* gap was 9 ms \(wanted: at most 5 ms\)\. The machine was not the reason/);
   });
   test("by a lost write is the network's, however busy the machine was", () => {
-    expect(conclusion({ ...failed, durability: lost, objectives: [missed], warnings: [busy] })).toMatch(
-      /; of 1,088 acknowledged writes, 90 were read back: 3 were lost\. lost_writes was 3 \(wanted: at most 0\)\. A busy machine is no reason/,
+    expect(conclusion({ ...failed, checkers, objectives: [missed], warnings: [busy] })).toMatch(
+      /; 3 of 90 writes were lost\. lost_writes was 3 .*\. Writes were lost\. .*busy machine/,
     );
   });
   test("of a log or PromQL objective does not blame a busy machine", () => {

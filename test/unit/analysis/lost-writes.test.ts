@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { shownLoss } from "../../../analysis/metrics/durability.ts";
 import { renderMarkdown } from "../../../analysis/report/markdown.ts";
 import { renderReport } from "../../../analysis/report/page.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
+import { shownLoss } from "../../../checkers/durability/totals.ts";
 import type { WorkerResult } from "../../../schema/results.ts";
 import { analysed, failedChecks } from "./run.ts";
 import { durability } from "./validity-cases/changes.ts";

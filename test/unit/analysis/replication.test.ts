@@ -2,8 +2,8 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { replicationMetrics, replicationOf } from "../../../analysis/metrics/replication.ts";
 import type { WorkerData } from "../../../analysis/results/read.ts";
+import { replicationMetrics, replicationOf } from "../../../checkers/replication/spread.ts";
 import type { RunSpec } from "../../../schema/run.ts";
 import type { Summary } from "../../../schema/summary.ts";
 import { simulate } from "../../support/operation-results.ts";
@@ -191,7 +191,7 @@ test("more unknown, later or fewer sightings never make a number better, and the
   );
   const rows = fc.array(fc.tuple(time, time, time), { minLength: 1, maxLength: 60 });
   const metricsOf = (times: readonly (readonly number[])[], atBest = false): Record<string, number> =>
-    replicationMetrics(replicationOf(specOf(), [workerOf(times)]), null, atBest);
+    replicationMetrics(replicationOf({ spec: specOf(), ...workerOf(times) }, 1_000), null, atBest);
   const notBetter = (worse: Record<string, number>, better: Record<string, number>): void => {
     for (const [metric, value] of Object.entries(worse)) {
       const other = better[metric] ?? Number.POSITIVE_INFINITY;
@@ -222,16 +222,16 @@ function specOf(): RunSpec {
 }
 
 /** A worker that saw events which one member acknowledged at 0; ms, infinity for never and NaN for unknown. */
-function workerOf(times: readonly (readonly number[])[]): WorkerData {
+function workerOf(times: readonly (readonly number[])[]) {
   const writes = times.map((row) => ({
     atMs: 0,
     acceptedBy: 0,
     isPersisted: Number.isNaN(row[0]) ? undefined : row[0] !== Number.POSITIVE_INFINITY,
     times: row.map((ms) => (ms > 1_000 ? Number.POSITIVE_INFINITY : ms)),
   }));
-  return {
+  const worker = {
     result: { health: { eventLoopDelayMs: { p50: 0, p99: 0, max: 0 } } },
-    replication: { followed: times.length, writes },
     events: { rows: 0 },
   } as unknown as WorkerData;
+  return { workers: [worker], observations: [{ followed: times.length, writes }] };
 }

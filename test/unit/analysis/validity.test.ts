@@ -2,6 +2,10 @@ import { readFile } from "node:fs/promises";
 import { describe, expect, test } from "vitest";
 import { reasons } from "../../../analysis/checks/reasons.ts";
 import { dataChecks, protocolChecks } from "../../../analysis/checks/validity.ts";
+import { fixes as durabilityFixes } from "../../../checkers/durability/validity.ts";
+import { builtInCheckers } from "../../../checkers/index.ts";
+import { fixes as historyFixes } from "../../../checkers/linearizability/judge.ts";
+import { fixes as replicationFixes } from "../../../checkers/replication/validity.ts";
 import { operationsNeeded } from "../../../schema/judged-operations.ts";
 import type { WorkerResult } from "../../../schema/results.ts";
 import { analysed, failedChecks, remarkedChecks } from "./run.ts";
@@ -16,8 +20,25 @@ const cases = [protocolCases, driverCases, clockCases, dataCases, noiseCases]
   .flatMap((family) => Object.entries(family))
   .map(([check, { fails = [], warns = [], passes }]) => ({ check, fails, warns, passes }));
 
+const { moreKeys, ...unreadFixes } = durabilityFixes;
+const { moreWrites, ...uncheckedFixes } = historyFixes;
+const fixesOf: Readonly<Record<string, object>> = {
+  durability: unreadFixes,
+  linearizability: uncheckedFixes,
+  replication: replicationFixes,
+};
+const ofCheckers = Object.fromEntries(
+  builtInCheckers.flatMap(({ name, check }) => (check ? [[check.name, { title: check.title, ...fixesOf[name] }]] : [])),
+);
+/** The question and the remedies of every check. */
+const checkTexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  ...reasons,
+  ...ofCheckers,
+  "nothing-judged": { ...reasons["nothing-judged"], moreKeys, moreWrites },
+};
+
 test("every check is tested both ways", () => {
-  const known = [...protocolChecks, ...dataChecks].map(([name]) => name);
+  const known = [...[...protocolChecks, ...dataChecks].map(([name]) => name), ...Object.keys(ofCheckers)];
   const elsewhere = ["expressions", "log-lines", "hidden-restarts"]; // each has a test file of its name
   expect([...cases.map((one) => one.check), ...elsewhere].sort()).toEqual(known.sort());
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
@@ -25,11 +46,11 @@ test("every check is tested both ways", () => {
 
 test("docs/invalid.md has each check with its question and its remedies", async () => {
   const sections = (await readFile("docs/invalid.md", "utf8")).split("\n## ");
-  for (const [check, texts] of Object.entries(reasons)) {
+  for (const [check, own] of Object.entries(checkTexts)) {
     const section = sections.find((one) => one.startsWith(`${check}\n`));
-    for (const text of Object.values(texts)) expect(section).toContain(text);
+    for (const text of Object.values(own)) expect(section).toContain(text);
   }
-  expect(sections).toHaveLength(1 + Object.keys(reasons).length);
+  expect(sections).toHaveLength(1 + Object.keys(checkTexts).length);
 });
 
 test("a good run passes every check", async () => {
@@ -51,7 +72,7 @@ for (const { check, fails, warns, passes } of cases) {
       expect(failedChecks(analysis)).toContain(check);
       expect(analysis.summary.verdict).toBe("invalid");
       expect(analysis.summary.checks.find((one) => one.check === check)?.outcome).toBe("failed");
-      const texts = Object.values(reasons[check as keyof typeof reasons]);
+      const texts = Object.values(checkTexts[check] ?? {});
       const unlisted = analysis.summary.reasons.filter(
         (reason) => reason.check === check && !texts.some((text) => reason.fix.startsWith(text)),
       );

@@ -6,7 +6,9 @@ import { publicTypes } from "./public-types.ts";
 const list = "library/promise.txt";
 
 test("programs that use the package go on working: no public name or type is gone", async () => {
-  const now = publicTypes(["index", "components", "connector", "system"].map((name) => `library/${name}.ts`));
+  const now = publicTypes(
+    ["index", "components", "connector", "system", "checker"].map((name) => `library/${name}.ts`),
+  );
   const promised = (await readFile(list, "utf8")).trimEnd().split("\n");
   const broken = promised.filter((line) => !now.includes(line));
   expect(broken, `these would break programs of users; delete a line from ${list} only if its change cannot`).toEqual(

@@ -2,11 +2,11 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, expect, test } from "vitest";
+import type { Report } from "../../../checkers/delivery/reports.ts";
 import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run.ts";
 import type { Connector, Outcome } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { connect, role } from "../../../workloads/mesh/connector.ts";
-import type { Report } from "../../../workloads/mesh/reports.ts";
 
 /** Peers in a line that keep the contract of nodes/mesh/README.md, each with the same entries; some can be gone. */
 class Mesh {

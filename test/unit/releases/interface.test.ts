@@ -48,12 +48,15 @@ const takesArgument = (now: string | undefined, before: string): boolean =>
   (now.startsWith("[") || before.startsWith("<")) &&
   (now.includes("...") || !before.includes("..."));
 
-/** Columns of a page that lists tables, each with the heading or the sentence above its table. */
+/**
+ * Lists the columns that a page documents, each with its table and type. Metrics and fields of the summary have a
+ * description in place of a type; they are listed by name only, because descriptions may be reworded.
+ */
 function columnsIn(page: string): string[] {
   let table = "";
   return page.split("\n").flatMap((line) => {
-    const [, column, type] = /^\| `(\w+)` \| ([^|]+) \|/.exec(line) ?? [];
-    if (column !== undefined) return [`${table} ${column} ${type}`];
+    const [, column, type = ""] = /^\| `(\w+)` \| ([^|]+) \|/.exec(line) ?? [];
+    if (column !== undefined) return [/^[A-Z][A-Z\d_ ()]+$/.test(type) ? `${table} ${column} ${type}` : column];
     table = /^## (\w+)|^`([^`]+)`, one row/.exec(line)?.slice(1).join("") ?? table;
     return [];
   });

@@ -37,9 +37,8 @@ test.each([
 test("shared code names no fault kind", () => {
   // A system may have rules for individual kinds.
   const ofOneSystem = new RegExp(`^(schema/systems|[a-z]+/(${systemNames().join("|")}))/`);
-  const exceptions = ["analysis/checks/judged.ts", "schema/experiment-problems.ts"];
   const files = globSync("{analysis,checkers,cli,components,library,schema,stacks,targets,workloads}/**/*.ts").filter(
-    (file) => !ofOneSystem.test(file) && !exceptions.includes(file),
+    (file) => !ofOneSystem.test(file),
   );
   expect(files.length).toBeGreaterThan(200);
   const found = files.flatMap((file) => {

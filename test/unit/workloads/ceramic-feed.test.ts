@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { ReplicationWatch } from "../../../checkers/replication/watch.ts";
 import type { ReplicationResult } from "../../../schema/results.ts";
 import { Signer } from "../../../workloads/ceramic/did.ts";
 import { modelDefinition } from "../../../workloads/ceramic/documents.ts";
@@ -18,7 +19,6 @@ import {
 import { WriteOrder } from "../../../workloads/ceramic/write-order.ts";
 import type { Clock } from "../../../workloads/core/clock.ts";
 import type { MemberFeed } from "../../../workloads/core/connector.ts";
-import { ReplicationWatch } from "../../../workloads/core/replication.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 import { temporaryFolder } from "../toolchain/support.ts";
 import { StubCeramicNetwork } from "./support/stub-ceramic.ts";

@@ -2,11 +2,11 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { checkDurability, type Reader } from "../../../checkers/durability/read-back.ts";
+import { fingerprint, possibleValues, type Write, WriteLog } from "../../../checkers/durability/write-log.ts";
 import { overruled } from "../../../workloads/core/connector.ts";
-import { checkDurability, type Reader } from "../../../workloads/core/durability.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { valueMaker } from "../../../workloads/core/values.ts";
-import { fingerprint, possibleValues, type Write, WriteLog } from "../../../workloads/core/write-log.ts";
 
 const never = Number.POSITIVE_INFINITY;
 const acked = (value: string | null, startUs: number, endUs: number): Write => ({

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { sampledKeysOf } from "../../../schema/loss-sample.ts";
+import { sampledKeysOf } from "../../../checkers/durability/sample-size.ts";
+import { type ChosenKey, SampledKeys } from "../../../checkers/durability/sampled-keys.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
-import { type ChosenKey, SampledKeys } from "../../../workloads/core/sampled-keys.ts";
 import { isOfEarlierRun, valueMaker } from "../../../workloads/core/values.ts";
 
 const spec = { workers: 1, arrival: { kind: "open", ratePerSecond: 100, process: "uniform" } } as const;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { checkHistories } from "../../../../analysis/history/check.ts";
 import { renderReport } from "../../../../analysis/report/page.ts";
 import { renderSummary } from "../../../../analysis/report/terminal.ts";
+import { checkHistories } from "../../../../checkers/linearizability/histories.ts";
 import type { SimulatedOperation } from "../../../support/operation-results.ts";
 import { type RunOptions, withoutAccesses } from "../../../support/results.ts";
 import { analysed, failedChecks, remarkedChecks } from "../run.ts";
@@ -133,7 +133,7 @@ describe("what was not checked is never counted as good", () => {
 
 test("the report draws the operations that no order explains", async () => {
   const page = renderReport(await run(stale));
-  expect(page).toContain('id="history"');
+  expect(page).toContain('id="linearizability"');
   expect(page).toContain("key <code>w0-7</code>");
   const proof = page.slice(page.indexOf('aria-labelledby="history-proof')).split("</svg>")[0] ?? "";
   expect(proof.match(/<title>(put|get) /g)?.length).toBeGreaterThanOrEqual(3);

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Access, initialValue, isLinearizable } from "../../../../analysis/history/search.ts";
+import { type Access, initialValue, isLinearizable } from "../../../../checkers/linearizability/search.ts";
 
 const never = Number.POSITIVE_INFINITY;
 const put = (value: number | null, startUs: number, endUs: number, repeats = false): Access => ({

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Access, initialValue, isLinearizable } from "../../../../analysis/history/search.ts";
-import { shortestProof } from "../../../../analysis/history/shortest.ts";
+import { type Access, initialValue, isLinearizable } from "../../../../checkers/linearizability/search.ts";
+import { shortestProof } from "../../../../checkers/linearizability/shortest.ts";
 import { type Served, simulateRegister } from "../../../support/register.ts";
 
 const plenty = () => ({ steps: 1e8 });

@@ -1,0 +1,74 @@
+import type { Experiment } from "../../schema/experiment.ts";
+import type { BuiltInChecker } from "../checker.ts";
+import { peerTables } from "./tables.ts";
+
+/** Up to this many peers, the latency of each pair is a metric. For more peers, only the table `pairs` has it. */
+export const mostPairedPeers = 24;
+const ordinals = Array.from({ length: mostPairedPeers }, (_, ordinal) => String(ordinal));
+
+/**
+ * Measures how writes spread between peers that time them with their own clocks. The connector collects the peers' reports, and
+ * reports.ts derives the metrics and tables.
+ */
+export const delivery: BuiltInChecker = {
+  name: "delivery",
+  title: "Between peers",
+  check: null,
+  appliesTo: ({ reportsDelivery }) => reportsDelivery === true,
+  metrics: {
+    message_latency: {
+      kind: "duration",
+      text: "median time from a write until another peer had it; `message_latency.<writer>.<reader>` for one pair",
+      merge: "largest",
+      scopes: ordinals,
+    },
+    message_latency_p99: { kind: "duration", text: "99th percentile of the same time", merge: "largest" },
+    neighbour_latency: { kind: "duration", text: "median of the same time between neighbors", merge: "largest" },
+    delivered_ratio: {
+      kind: "ratio",
+      text: "writes that other peers received / writes that they should have received",
+      merge: "share",
+    },
+    write_gap: {
+      kind: "duration",
+      text: "longest time between two scheduled writes of a peer",
+      better: "lower",
+      threshold: 1,
+      merge: "largest",
+    },
+    resync_time: {
+      kind: "duration",
+      text: "time from the end of a fault, or the restart of a killed peer, until the last peer had caught up",
+      ofFaults: true,
+      merge: "largest",
+    },
+    resync_bytes_ratio: {
+      kind: "ratio",
+      text: "bytes sent to peers that were catching up / bytes of complete documents",
+      better: "lower",
+      merge: "share",
+    },
+  },
+  tables: peerTables,
+  objectiveProblem: ({ subject, scopes }, place, experiment, system) => {
+    const drop = { [place]: null };
+    const [intervalMs, measureMs] = [intervalOf(experiment), experiment.workload.phases.measure];
+    if (subject === "write_gap" && intervalMs >= measureMs) {
+      const rule = `each peer writes once in ${intervalMs} ms, so none writes twice in a measure phase of ${measureMs} ms.`;
+      return { rule, fix: [{ "workload.parameters.interval": `${Math.floor(measureMs / 10)}ms` }, drop] };
+    }
+    const rule = scopes.length === 0 ? undefined : pairProblem(system.members(experiment.network), scopes);
+    return rule === undefined ? undefined : { rule, fix: [{ [`${place}.metric`]: subject }, drop] };
+  },
+  judge: async (run) => (await import("./judge.ts")).judge(run),
+};
+
+const intervalOf = ({ workload: { parameters } }: Experiment): number =>
+  "interval" in parameters ? parameters.interval : 0;
+
+function pairProblem(peers: number, [writer, reader]: readonly string[]): string | undefined {
+  if (peers > mostPairedPeers) return `${peers} peers are not measured in pairs; up to ${mostPairedPeers} are.`;
+  if (reader === undefined || reader === writer) return "it is measured from one peer to another, as in 0.1.";
+  const missing = [writer, reader].find((ordinal) => Number(ordinal) >= peers);
+  return missing === undefined ? undefined : `there is no peer ${missing} among ${peers}.`;
+}

@@ -1,0 +1,52 @@
+import { join } from "node:path";
+import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
+import { z } from "zod";
+import { requireUnchanged } from "../../analysis/results/checksums.ts";
+import { type Optional, readOptional } from "../../analysis/results/optional.ts";
+
+const ordinal = z.int();
+const pairs = z.array(z.object({ writer: ordinal, reader: ordinal, received: z.int(), p50_ms: z.number().nullable() }));
+const linkUse = z.array(
+  z.object({
+    peer: ordinal,
+    neighbour: ordinal.nullable(),
+    from_time: z.date(),
+    seconds: z.number().positive(),
+    sent: z.number(),
+    received: z.number(),
+  }),
+);
+const resyncs = z.array(
+  z.object({
+    fault: z.int(),
+    peers: z.int(),
+    p50_ms: z.number().nullable(),
+    last_ms: z.number().nullable(),
+    sent: z.number(),
+    whole: z.number(),
+  }),
+);
+
+/** Rows of the tables in tables.ts, as far as the report draws them. */
+export interface PeerTables {
+  readonly pairs: z.output<typeof pairs>;
+  readonly linkUse: z.output<typeof linkUse>;
+  readonly resyncs: z.output<typeof resyncs>;
+}
+
+/** Tables of what peers measured of each other, which the first worker collects. */
+export const readPeerTables = (runFolder: string): Promise<Optional<PeerTables>> => {
+  const rowsOf = async (table: string): Promise<unknown> => {
+    const file = `workers/0/${table}.parquet`;
+    await requireUnchanged(runFolder, file);
+    return await parquetReadObjects({ file: await asyncBufferFromFile(join(runFolder, file)) });
+  };
+  return readOptional(
+    async () => ({
+      pairs: pairs.parse(await rowsOf("pairs")),
+      linkUse: linkUse.parse(await rowsOf("link_use")),
+      resyncs: resyncs.parse(await rowsOf("resyncs")),
+    }),
+    "A table of what peers measured of each other is not whole, so nothing of that is shown.",
+  );
+};

@@ -1,0 +1,109 @@
+import type { MeasuredRun } from "../../analysis/measured-run.ts";
+import { timeTicks } from "../../analysis/report/chart.ts";
+import { faultText } from "../../analysis/report/fault-text.ts";
+import { formatBytes, formatMs, formatRatio, meantText, plural } from "../../analysis/report/format.ts";
+import { type Html, html, nothing, table } from "../../analysis/report/html.ts";
+import { heatMap } from "../../analysis/report/lanes.ts";
+import type { Optional } from "../../analysis/results/optional.ts";
+import type { Summary } from "../../schema/summary.ts";
+import type { PeerTables } from "./read.ts";
+
+/** Draws the peers' measurements of each other and of their links. */
+export function peersSection(tables: NonNullable<Optional<PeerTables>>, summary: Summary, run: MeasuredRun): Html {
+  if ("reason" in tables) return html`<p class="note">${tables.reason}</p>`;
+  return html`${resyncTable(tables.resyncs, summary)}
+${latencyMatrix(tables.pairs)}
+${linkMap(tables.linkUse, run)}`;
+}
+
+function resyncTable(resyncs: PeerTables["resyncs"], { faults }: Summary): Html {
+  const after = (ms: number | null): string => (ms === null ? "" : formatMs(ms));
+  const rows = resyncs.map(({ fault, peers, p50_ms, last_ms, sent, whole }) => {
+    const found = faults[fault - 1];
+    return [
+      found === undefined ? String(fault) : `${fault}: ${faultText(found)} ${meantText(found)}`,
+      peers === 0 ? "none" : String(peers),
+      after(p50_ms),
+      after(last_ms),
+      whole === 0 ? "none" : formatBytes(sent),
+      whole === 0 ? "" : `${formatBytes(whole)} (${formatRatio(sent / whole, 1)})`,
+    ];
+  });
+  return rows.length === 0
+    ? nothing
+    : table(
+        "How peers caught up, counted from the end of each fault; of a killed peer, from its new start",
+        [
+          "fault",
+          "peers behind:",
+          "half had everything after:",
+          "all after:",
+          "sent over new links:",
+          "whole documents:",
+        ],
+        rows,
+      );
+}
+
+/** The median latency from each peer to each other. */
+function latencyMatrix(pairs: PeerTables["pairs"]): Html {
+  const ordinals = [...new Set(pairs.flatMap(({ writer, reader }) => [writer, reader]))].sort((a, b) => a - b);
+  const found = new Map(pairs.map(({ writer, reader, p50_ms }) => [`${writer} ${reader}`, p50_ms]));
+  const all = pairs.flatMap(({ p50_ms }) => p50_ms ?? []);
+  if (all.length === 0) return nothing;
+  const range = (values: readonly number[]): string =>
+    values.length === 0
+      ? "nothing came"
+      : `${formatMs(values.reduce((a, b) => Math.min(a, b)))} to ${formatMs(values.reduce((a, b) => Math.max(a, b)))}`;
+  const every = Math.ceil(ordinals.length / 10);
+  return heatMap({
+    id: "pairs",
+    title: "Latency from peer to peer, the median",
+    description: `A row for each peer that wrote, a column for each that received: ${range(all)}.`,
+    family: "heat",
+    format: formatMs,
+    rows: ordinals.map((writer) => {
+      const values = ordinals.map((reader) => found.get(`${writer} ${reader}`) ?? null);
+      const known = values.flatMap((value) => value ?? []);
+      return { name: `from ${writer}`, hint: `from peer ${writer}: ${range(known)}`, values };
+    }),
+    ticks: ordinals.flatMap((ordinal, index) =>
+      index % every === 0 ? { at: (index + 0.5) / ordinals.length, text: `${index === 0 ? "to " : ""}${ordinal}` } : [],
+    ),
+  });
+}
+
+const secondMs = 1000;
+const mostColumns = 90; // longer runs get wider columns
+
+/** Bytes that both ends of each link received, by time. */
+function linkMap(use: PeerTables["linkUse"], { startAtMs, spec: { phases } }: MeasuredRun): Html {
+  const links = [
+    ...Map.groupBy(
+      use.flatMap(({ neighbour, ...one }) => (neighbour === null ? [] : { ...one, neighbour })),
+      ({ peer, neighbour }) => `${Math.min(peer, neighbour)} – ${Math.max(peer, neighbour)}`,
+    ),
+  ].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
+  if (links.length === 0) return nothing;
+  const lengthMs = phases.warmupMs + phases.measureMs;
+  const slotMs = use.reduce((most, { seconds }) => Math.max(most, seconds * secondMs), secondMs);
+  const widthMs = slotMs * Math.ceil(lengthMs / slotMs / mostColumns);
+  const format = (rate: number): string => `${formatBytes(rate)}/s`;
+  return heatMap({
+    id: "linkuse",
+    title: "Bytes per second on each link, both ways",
+    description: `${plural(links.length, "row")}, one a link; empty where nothing came.`,
+    family: "rate",
+    format,
+    rows: links.map(([name, own]) => {
+      const rates = new Array<number>(Math.ceil(lengthMs / widthMs)).fill(0);
+      for (const { from_time, seconds, received } of own) {
+        const column = Math.floor((from_time.getTime() + (seconds * secondMs) / 2 - startAtMs) / widthMs);
+        if (column in rates) rates[column] = (rates[column] ?? 0) + (received * secondMs) / widthMs;
+      }
+      const mean = rates.reduce((sum, rate) => sum + rate, 0) / rates.length;
+      return { name, hint: `peers ${name}: ${format(mean)} on average`, values: rates.map((rate) => rate || null) };
+    }),
+    ticks: timeTicks(-phases.warmupMs, phases.measureMs),
+  });
+}

@@ -1,0 +1,40 @@
+import type { BuiltInChecker } from "../checker.ts";
+import { writesNeeded } from "./sample-size.ts";
+
+/** Reads acknowledged writes back from every member after the load, and counts those that are gone. */
+export const durability: BuiltInChecker = {
+  name: "durability",
+  title: "Durability",
+  check: { name: "durability-unread", title: "Were enough acknowledged writes read back to show a loss?" },
+  metrics: {
+    lost_writes: {
+      kind: "count",
+      text: "acknowledged writes that were read back and that no member had",
+      includesWarmup: true,
+      keyFigure: { name: "writes lost" },
+    },
+    missing_writes: {
+      kind: "count",
+      text: "acknowledged writes that some members had and others lacked",
+      includesWarmup: true,
+      keyFigure: { name: "writes missing at some members", hidesZero: true },
+    },
+  },
+  violations: {
+    "lost-writes": { description: "The network lost acknowledged writes.", metric: "lost_writes", max: 0 },
+    "different-data": { description: "Members still disagreed after the run.", metric: "missing_writes", max: 0 },
+  },
+  judgedOperations: ({ subject }, { judged }) =>
+    (subject === "missing_writes" ? judged?.missing_writes : undefined) ?? judged?.lost_writes,
+  operationsNeeded: (expected, { workload: { parameters } }) =>
+    writesNeeded(expected, "keys" in parameters ? parameters.keys : undefined),
+  objectiveProblem: (metric, place, _, system) =>
+    system.described !== undefined && durability.judgedOperations?.(metric, system)?.length === 0
+      ? {
+          rule: `${metric.subject} needs an operation that writes, and one that reads; the load need not have the latter.`,
+          fix: [{ [place]: null }, "describe them with `writes` and `reads`"],
+        }
+      : undefined,
+  record: async (worker) => (await import("./record.ts")).record(worker),
+  judge: async (run) => (await import("./judge.ts")).judge(run),
+};

@@ -1,0 +1,40 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { log } from "../../nodes/shared/log.ts";
+import type { WorkerResult } from "../../schema/results.ts";
+import { readBackLimitMs } from "../../schema/time-limits.ts";
+import { seededRandom } from "../../workloads/core/random.ts";
+import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
+import { checkDurability, readerOf } from "./read-back.ts";
+import { WriteLog } from "./write-log.ts";
+
+/** A worker whose pod is being deleted has 30 s in total. */
+const stoppedLimitMs = 5_000;
+
+/** Logs the writes of one worker and reads them back. Returns undefined if the connector cannot read keys back. */
+export function record({ spec, index, connector, stop, hung }: DriverWorker): BuiltInRecorder | undefined {
+  const reader = readerOf(connector, spec.endpoints);
+  if (reader === undefined) return undefined;
+  const writes = new WriteLog();
+  let durability: WorkerResult["durability"] = null;
+  return {
+    completed: (operation) => writes.completed(operation),
+    afterLoad: async () => {
+      if (hung() > 0) {
+        // Such an operation may have written a value that the log does not contain.
+        log("error", "operations never settled, so lost writes cannot be detected", { operations: hung() });
+        return;
+      }
+      const startMs = performance.now();
+      const limitMs = stop.aborted ? stoppedLimitMs : readBackLimitMs;
+      const { result, reasons } = await checkDurability(writes, reader, {
+        run: spec.run,
+        random: seededRandom(spec.seed, index),
+        timePassed: () => (performance.now() - startMs) / limitMs,
+        pause: () => sleep(100),
+      });
+      if (result.keysUnread > 0) log("warn", "keys could not be read back", { keys: result.keysUnread, reasons });
+      durability = result;
+    },
+    finish: () => ({ result: { durability } }),
+  };
+}

@@ -1,0 +1,48 @@
+import type { MeasuredRun } from "../../analysis/measured-run.ts";
+import { type EventTable, effectOf } from "../../analysis/results/events.ts";
+import { faultTraits } from "../../schema/faults.ts";
+
+/**
+ * Counts the keys that can reveal whether a fault lost writes. All other keys were overwritten after the fault and before anything
+ * read them. With several faults, the highest count is returned. The result is undefined if no fault can lose data, nothing was
+ * written before it, or an older event log has no keys.
+ *
+ * @param enough Each fault takes a pass over all events, so counting stops when one fault has this many keys.
+ */
+export function countRevealingKeys(
+  { conductor, workers }: Pick<MeasuredRun, "conductor" | "workers">,
+  enough: number,
+): number | undefined {
+  let most: number | undefined;
+  for (const { kind, actedAtMs } of conductor.faults) {
+    if (actedAtMs === null || !faultTraits[kind].canLoseData) continue;
+    const counts = workers.map(({ events }) => countKeys(events, actedAtMs * 1000));
+    if (counts.every(({ written }) => written === 0)) continue;
+    most = Math.max(
+      most ?? 0,
+      counts.reduce((sum, { revealing }) => sum + revealing, 0),
+    );
+    if (most >= enough) break;
+  }
+  return most;
+}
+
+/** Counts the keys with an acknowledged write before an instant, and those that were read before they were overwritten. */
+function countKeys({ accesses, rows, sentUs, completedUs }: EventTable, atUs: number) {
+  if (accesses === null) return { written: 0, revealing: 0 };
+  const written = new Set<number>();
+  const read = new Float64Array(accesses.keys.length).fill(Number.POSITIVE_INFINITY);
+  const overwritten = new Float64Array(accesses.keys.length).fill(Number.POSITIVE_INFINITY);
+  for (let row = 0; row < rows; row += 1) {
+    const key = accesses.key[row] ?? -1;
+    const [sent = 0, completed = 0] = [sentUs[row], completedUs[row]];
+    const effect = effectOf(accesses, row);
+    if (key < 0 || effect === "none") continue;
+    if (effect === undefined) {
+      if (sent >= atUs) read[key] = Math.min(read[key] ?? 0, completed);
+    } else if (completed > atUs) overwritten[key] = Math.min(overwritten[key] ?? 0, sent);
+    else if (effect !== "unknown") written.add(key);
+  }
+  const revealing = [...written].filter((key) => (read[key] ?? 0) <= (overwritten[key] ?? 0));
+  return { written: written.size, revealing: revealing.length };
+}

@@ -1,0 +1,76 @@
+import { formatCount, formatRatio, plural } from "../../analysis/report/format.ts";
+import type { LostWrite } from "../../schema/results.ts";
+import type { Summary } from "../../schema/summary.ts";
+
+type Found = NonNullable<Summary["durability"]>;
+
+/** A share as a percentage that is rounded up, so that it never promises too much: `2 %`, `0.3 %`. */
+function formatAtMost(share: number): string {
+  const percent = share * 100;
+  return formatRatio((percent >= 1 ? Math.ceil(percent) : Math.ceil(percent * 10) / 10) / 100);
+}
+
+/** `of 637 acknowledged writes, 327 were read back` */
+const readBackText = ({ acknowledged, keys_checked: read }: Found): string =>
+  `of ${plural(acknowledged, "acknowledged write")}, ${read === 0 ? "none" : formatCount(read)} ${read > 1 ? "were" : "was"} read back`;
+
+/** `of 141 acknowledged writes, 60 were read back; a loss of 12 % or more would have shown` */
+export function shownLossText(found: Found): string {
+  const { acknowledged, shown_loss: shown } = found;
+  const what =
+    shown === 1 ? "no loss would surely have shown" : `a loss of ${formatAtMost(shown ?? 1)} or more would have shown`;
+  return `${readBackText(found)}${shown === undefined || acknowledged === 0 ? "" : `; ${what}`}`;
+}
+
+/**
+ * `of 637 acknowledged writes, 327 were read back and none was lost; a loss of 2 % or more would have shown`, or
+ * `of 637 acknowledged writes, 327 were read back: 3 were lost, 12 are missing at member 1`
+ */
+export function writesText(found: Found): string {
+  const isWhole = found.lost + (found.missing ?? 0) === 0;
+  if (!isWhole) return `${readBackText(found)}: ${lossText(found)}`;
+  return found.keys_checked === 0
+    ? readBackText(found)
+    : shownLossText(found).replace("read back", "read back and none was lost");
+}
+
+/** `none was lost`, `3 were lost, 12 are missing at member 1` */
+export function lossText({ lost, missing = 0, members = [] }: Found): string {
+  const lacking = members.filter(({ lacks }) => lacks > 0).map(({ ordinal }) => ordinal);
+  const parts = [
+    ...(lost > 0 || missing === 0
+      ? [`${lost === 0 ? "none" : formatCount(lost)} ${lost > 1 ? "were" : "was"} lost`]
+      : []),
+    ...(missing > 0
+      ? [`${formatCount(missing)} ${missing > 1 ? "are" : "is"} missing at ${membersText(lacking)}`]
+      : []),
+  ];
+  return parts.join(", ");
+}
+
+/** `member 1`, `members 0, 2` */
+export function membersText(ordinals: readonly number[]): string {
+  const most = 5;
+  const named = ordinals.slice(0, most).join(", ");
+  const more = ordinals.length > most ? ` and ${ordinals.length - most} more` : "";
+  return `${ordinals.length === 1 ? "member" : "members"} ${named}${more}`;
+}
+
+/** The beginning of a value says which write it is of. */
+const shortened = (value: string): string => (value.length > 32 ? `${value.slice(0, 31)}…` : value);
+
+/** A lost or missing write in the columns of {@link lostWriteHeads}. */
+export const lostWriteCells = ({
+  key,
+  expected,
+  found,
+  earlierRun,
+  members = [],
+  lost = true,
+}: LostWrite): string[] => [
+  key,
+  expected.map(shortened).join(" or "),
+  `${found === null ? "nothing" : shortened(found)}${earlierRun ? ", left by an earlier run" : ""}`,
+  lost ? (members.length === 0 ? "the network" : "every member that answered") : membersText(members),
+];
+export const lostWriteHeads = ["key", "expected", "found", "at"];

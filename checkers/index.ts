@@ -1,0 +1,47 @@
+import type { MeasuredSystem } from "../schema/metrics.ts";
+import type { BuiltInChecker, ViolationKind } from "./checker.ts";
+import { delivery } from "./delivery/checker.ts";
+import { durability } from "./durability/checker.ts";
+import { linearizability } from "./linearizability/checker.ts";
+import { replication } from "./replication/checker.ts";
+
+/** The checkers that come with Orrery, in the order in which they record and are reported. */
+export const builtInCheckers: readonly BuiltInChecker[] = [durability, linearizability, replication, delivery];
+
+/** The fields with which the definition of a system selects and configures these checkers. */
+export interface CheckedSystem {
+  /**
+   * The system promises that the operations on a key are linearizable. Its connector must report keys and values, and give each
+   * worker its own keys, because only the times of one worker come from one clock.
+   */
+  readonly linearizable?: true;
+  /** The members measure the delivery of each other's writes, and the connector collects their reports. */
+  readonly reportsDelivery?: true;
+  /**
+   * The operations that these metrics judge: writes that are read back, writes that are read back from each member, reads that must
+   * return the latest value, and writes that appear in the members' feeds. An empty list means that the system cannot be measured
+   * for the metric. The default is any operation, or any write; for `missing_writes` it is the list of `lost_writes`.
+   */
+  readonly judged?: Readonly<
+    Partial<Record<"lost_writes" | "missing_writes" | "linearizable" | "replication", readonly string[]>>
+  >;
+}
+
+const added: BuiltInChecker[] = [];
+
+/** Registers a checker of the user's project. */
+export const addChecker = (checker: BuiltInChecker): void => void added.push(checker);
+
+export const allCheckers = (): readonly BuiltInChecker[] => [...builtInCheckers, ...added];
+
+/** Returns the checkers that apply to a system. */
+export const checkersOf = (system: MeasuredSystem): readonly BuiltInChecker[] =>
+  allCheckers().filter((checker) => checker.appliesTo?.(system) ?? true);
+
+/** Returns the checkers of the user's project that apply to a system. */
+export const addedCheckersOf = (system: MeasuredSystem): readonly BuiltInChecker[] =>
+  checkersOf(system).filter((checker) => added.includes(checker));
+
+/** Returns the kinds of violations that some checkers can report, by name. */
+export const violationKinds = (checkers = allCheckers()): ReadonlyMap<string, ViolationKind> =>
+  new Map(checkers.flatMap(({ violations = {} }) => Object.entries(violations)));

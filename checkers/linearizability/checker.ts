@@ -1,0 +1,25 @@
+import type { BuiltInChecker } from "../checker.ts";
+
+/** Searches, for every key, for an order of its operations that explains all reads. It needs only the log of operations. */
+export const linearizability: BuiltInChecker = {
+  name: "linearizability",
+  title: "Linearizability",
+  check: { name: "history-unchecked", title: "Could Orrery check, for every key, that the reads fit the writes?" },
+  appliesTo: ({ linearizable }) => linearizable === true,
+  metrics: {
+    linearizable: {
+      kind: "ratio",
+      text: "keys whose history is linearizable / keys that were read; includes the warm-up",
+      includesWarmup: true,
+    },
+  },
+  violations: {
+    "old-values": {
+      description: "Clients saw results that no order of the operations explains.",
+      metric: "linearizable",
+      min: 1,
+      strict: true,
+    },
+  },
+  judge: async (run) => (await import("./judge.ts")).judge(run),
+};

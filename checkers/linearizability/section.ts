@@ -1,0 +1,56 @@
+import { formatMs, plural } from "../../analysis/report/format.ts";
+import { type Html, html, nothing, type Result } from "../../analysis/report/html.ts";
+import { lanes } from "../../analysis/report/lanes.ts";
+import type { Summary } from "../../schema/summary.ts";
+import { momentText, operationText, type Proof } from "./proof.ts";
+
+const colors = { reads: "var(--line-2)", writes: "var(--line-1)" } as const;
+
+/** Draws the result of the search, and the shortest proof if there is a violation. */
+export function historySection(history: NonNullable<Summary["history"]>): Html {
+  const { keys, operations, violated, unchecked, unchecked_because: why, proof } = history;
+  const state: Result =
+    violated > 0
+      ? { state: "bad", text: `${plural(violated, "key")} had a history that no order explains.` }
+      : why.length > 0
+        ? {
+            state: "doubt",
+            text: `Not known of ${unchecked > 0 ? plural(unchecked, "key") : "some keys"}: ${why.join("; ")}.`,
+          }
+        : { state: "good", text: "There was one for every key." };
+  return html`<p>Operations on a key have to seem to take effect one after the other, each between its call and its answer, and each read has to find the last write. Such an order was looked for in ${plural(operations, "operation")} on ${plural(keys, "key")}.
+${state}</p>
+${proof === null ? nothing : figure(proof)}`;
+}
+
+/** The proof as bars. Only their order tells something, so that instants are drawn at equal distances. */
+function figure({ key, worker, operations }: Proof): Html {
+  const fromMs = operations[0]?.from_ms ?? 0;
+  const instants = [...new Set(operations.flatMap(({ from_ms, to_ms }) => [from_ms, to_ms ?? []].flat()))];
+  instants.sort((a, b) => a - b);
+  const place = (ms: number | null): number =>
+    ms === null ? 1 : instants.indexOf(ms) / Math.max(1, instants.length - 1);
+  const rows = operations.map((one) => {
+    const end = one.to_ms === null ? "no answer" : formatMs(one.to_ms - fromMs);
+    const value = `${formatMs(one.from_ms - fromMs)} to ${end}`;
+    const member = one.endpoint < 0 ? "no member" : `member ${one.endpoint}`;
+    const color = one.reads ? colors.reads : colors.writes;
+    return {
+      name: operationText(one),
+      value,
+      hint: `${operationText(one)}, ${value}, ${member}`,
+      bars: [{ from: place(one.from_ms), to: place(one.to_ms), color }],
+    };
+  });
+  return html`${lanes({
+    id: "history-proof",
+    title: "The fewest operations that no order explains",
+    description: `On key ${key}: ${rows.map(({ hint }) => hint).join("; then ")}.`,
+    keys: [
+      { name: "writes", color: colors.writes, shape: "swatch" },
+      { name: "reads", color: colors.reads, shape: "swatch" },
+    ],
+    rows,
+  })}
+<p class="note">All on key <code>${key}</code>, by worker ${String(worker)}; equal letters are equal values. Bars show what came before what, not how long it took; 0 ms is ${momentText(fromMs)}.</p>`;
+}

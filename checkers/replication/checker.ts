@@ -1,0 +1,96 @@
+import { changesOfNumber } from "../../schema/actions.ts";
+import { found } from "../../schema/fixes.ts";
+import { anyPercentile, splitMetric } from "../../schema/metric-names.ts";
+import type { BuiltInChecker } from "../checker.ts";
+import { replicationColumns } from "./columns.ts";
+import type { FollowedWrites } from "./read.ts";
+
+const path = "observe.replication";
+
+/** Follows every acknowledged write over the members' feeds, if the experiment sets `observe.replication`. */
+export const replication: BuiltInChecker<FollowedWrites | null> = {
+  name: "replication",
+  title: "Replication",
+  check: { name: "replication", title: "Was every acknowledged write followed to every member?" },
+  metrics: {
+    persisted_ratio: {
+      kind: "ratio",
+      text: "acknowledged writes that appeared at the member that acknowledged them / all acknowledged writes; `writes.persisted_ratio` divides by all answered writes",
+    },
+    replicated_ratio: {
+      kind: "ratio",
+      text: "acknowledged writes that every member had by the deadline / all acknowledged writes",
+    },
+  },
+  metricFamily: {
+    parse: (name) => {
+      const metric = splitMetric(name);
+      const { subject, member, measure, percentile } = metric;
+      const ofNetwork = member === undefined ? [subject === "writes" ? "balance" : "majority"] : [];
+      const ofWrites =
+        percentile === undefined ? ["rate", "success_ratio", "persisted_ratio", ...ofNetwork] : ["latency"];
+      if (subject === "writes") return ofWrites.includes(measure) ? metric : undefined;
+      return subject === "replication" && percentile !== undefined && ["", ...ofNetwork].includes(measure)
+        ? metric
+        : undefined;
+    },
+    forms: [
+      `replication[.<majority|ordinal>].${anyPercentile}`,
+      `writes[.<ordinal>].<rate|success_ratio|persisted_ratio|latency.${anyPercentile}>`,
+      "writes.balance",
+    ],
+    texts: {
+      "replication.<percentile>":
+        "time from the acknowledgement until all members had the write; `replication.majority` for a majority, `replication.<member>` for one member",
+      "writes[.<member>].…":
+        "rate, success ratio and latency of all writes together, or of the writes that one member answered",
+      "writes.balance": "lowest write rate of a member / the highest",
+    },
+  },
+  tables: {
+    replication: {
+      description: "One row for each acknowledged write and member; empty if replication was not observed.",
+      columns: replicationColumns,
+    },
+  },
+  judgedOperations: ({ subject, measure }, { writes, judged }) =>
+    subject === "writes" && measure !== "persisted_ratio" ? writes : (judged?.replication ?? writes),
+  objectiveProblem: (metric, place, { observe, actions }, system) => {
+    if (observe.replication !== undefined || replication.judgedOperations?.(metric, system)?.length === 0)
+      return undefined;
+    const enable = changesOfNumber(actions).length > 0 ? [] : [{ [path]: { deadline: "10s" } }];
+    return {
+      rule: "replication is not observed, so the metric would have no value.",
+      fix: [...enable, { [place]: null }],
+    };
+  },
+  problems: ({ observe, faults, actions }, system) => {
+    if (observe.replication === undefined) return [];
+    const fix = { [path]: null };
+    return found(
+      ...faults.map(
+        ({ kind }, index) =>
+          kind === "clock" && {
+            path: `faults[${index}]`,
+            rule: "members tell by their own clocks when a write reached them, which observe.replication relies on.",
+            fix: [{ [`faults[${index}]`]: null }, "follow writes in a run of its own"],
+          },
+      ),
+      changesOfNumber(actions).length > 0 && {
+        ...{ path, fix },
+        rule: "it is measured at all members for the whole run, and actions change who they are.",
+      },
+      system.judged?.replication?.length === 0 && {
+        ...{ path, fix },
+        rule: `members of a ${system.title} do not tell what reaches them, so writes cannot be followed.`,
+      },
+    );
+  },
+  plan: ({ observe: { replication: asked } }) =>
+    asked && { spec: { replication: { deadlineMs: asked.deadline } }, afterLoadMs: asked.deadline },
+  record: async (worker) =>
+    worker.spec.replication && (await import("./record.ts")).record(worker, worker.spec.replication),
+  read: async (files) => (await import("./read.ts")).readFollowedWrites(files),
+  judge: async (run) =>
+    run.spec.replication && (await import("./judge.ts")).judge(run, run.spec.replication.deadlineMs),
+};

@@ -1,0 +1,108 @@
+import { type Integers, readTable } from "../../analysis/results/columns.ts";
+import type { WorkerFiles } from "../checker.ts";
+import { replicationColumns } from "./columns.ts";
+
+/** One worker's acknowledged writes, followed to every member. */
+export interface FollowedWrites {
+  /** Those of the whole run, warm-up included. */
+  readonly followed: number;
+  /** Those of the measure phase. */
+  readonly writes: readonly FollowedWrite[];
+}
+
+/** An acknowledged write, and when it came to show at each member. */
+export interface FollowedWrite {
+  /** When it was acknowledged, ms since 1970 on the conductor's clock, which the worker kept by one reading before the load. */
+  readonly atMs: number;
+  /** Ordinal of the member that acknowledged it. */
+  readonly acceptedBy: number;
+  /** It showed there in the end; undefined when nobody knows. */
+  readonly isPersisted: boolean | undefined;
+  /** Time until it showed at each member, ms: infinity when that is over the deadline, NaN when nobody knows. */
+  readonly times: readonly number[];
+}
+
+/** Reads the followed writes of one worker. Returns null if replication was not observed. */
+export async function readFollowedWrites({ spec, result, read }: WorkerFiles): Promise<FollowedWrites | null> {
+  if (spec.replication === undefined) return null;
+  const { deadlineMs } = spec.replication;
+  const members = spec.endpoints.map(({ ordinal }) => ordinal);
+  if (result.replication === undefined) {
+    await read("worker.json", () =>
+      Promise.reject(new Error("it does not say how replication was observed, which the run asked for")),
+    );
+  }
+  return await read("replication.parquet", (path) => readReplication(path, result.worker, members, deadlineMs));
+}
+
+const stateNames = ["seen", "missing", "unknown"];
+
+/**
+ * Reads `replication.parquet` strictly: all of this worker, and for each event one row of every member, in the order of
+ * `members`.
+ *
+ * @param members Ordinals of the network's members.
+ * @throws Error saying what is wrong with the file; the caller turns it into a reason.
+ */
+export async function readReplication(
+  file: string,
+  worker: number,
+  members: readonly number[],
+  deadlineMs: number,
+): Promise<FollowedWrites> {
+  const { rows, data, texts } = await readTable(file, replicationColumns, worker);
+  const strange = texts.state.find((name) => !stateNames.includes(name));
+  if (strange !== undefined) {
+    throw new Error(`there is no state "${strange}"`);
+  }
+  const [seen, unknown, measure] = [
+    texts.state.indexOf("seen"),
+    texts.state.indexOf("unknown"),
+    texts.phase.indexOf("measure"),
+  ];
+  const disagrees = data.state.findIndex((code, row) => (code === seen) === Number.isNaN(data.seen_us[row]));
+  if (disagrees >= 0) {
+    throw new Error(`row ${disagrees} is ${texts.state[data.state[disagrees] ?? 0]}, and seen_us says otherwise`);
+  }
+  checkEvents(data, members);
+  const timeOf = (row: number): number => {
+    const after = (us = Number.NaN): number => Math.max(0, Math.round(us - (data.accepted_us[row] ?? 0))) / 1000;
+    const latest = after(data.seen_us[row]);
+    if (Number.isNaN(latest)) {
+      return data.state[row] === unknown ? Number.NaN : Number.POSITIVE_INFINITY;
+    }
+    // Seen between two instants: the later one counts, unless the deadline lies between them.
+    const earliest = after(data.not_before_us[row]);
+    return latest <= deadlineMs ? latest : earliest <= deadlineMs ? Number.NaN : Number.POSITIVE_INFINITY;
+  };
+  const writes: FollowedWrite[] = [];
+  for (let first = 0; first < rows; first += members.length) {
+    if (data.phase[first] !== measure) continue;
+    const acceptedBy = data.accepted_by[first] ?? -1;
+    const state = members.includes(acceptedBy) ? data.state[first + members.indexOf(acceptedBy)] : undefined;
+    writes.push({
+      atMs: (data.accepted_us[first] ?? 0) / 1000,
+      acceptedBy,
+      isPersisted: state === unknown ? undefined : state === seen,
+      times: members.map((_, place) => timeOf(first + place)),
+    });
+  }
+  return { followed: rows / members.length, writes };
+}
+
+/** Every event has one row of each member, side by side. */
+function checkEvents(
+  { event, phase, member }: Readonly<Record<"event" | "phase" | "member", Integers>>,
+  members: readonly number[],
+): void {
+  if (event.length % members.length !== 0) {
+    throw new Error(`${event.length} rows are not those of whole events at ${members.length} members`);
+  }
+  for (let row = 0; row < event.length; row += 1) {
+    const place = row % members.length;
+    const alike = event[row] === event[row - place] && phase[row] === phase[row - place];
+    if (member[row] !== members[place] || !alike) {
+      throw new Error(`row ${row} is not of member ${members[place]} and the event of the rows around it`);
+    }
+  }
+}

@@ -1,0 +1,23 @@
+import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
+import { ReplicationWatch } from "./watch.ts";
+
+/** Follows the writes of one worker to every member. */
+export function record(
+  { spec, index, connector, clock, stop, over }: DriverWorker,
+  { deadlineMs }: { readonly deadlineMs: number },
+): BuiltInRecorder {
+  const observe = connector.observe?.bind(connector);
+  if (observe === undefined) {
+    throw new Error(`members of ${spec.system} have no feed; drop observe.replication from the experiment.`);
+  }
+  const { endpoints, timeoutMs } = spec;
+  const watch = new ReplicationWatch({ endpoints, timeoutMs, worker: index, deadlineMs }, observe, clock, over);
+  return {
+    completed: (operation, isMeasured) => watch.completed(operation, isMeasured),
+    afterLoad: () => watch.settled(stop),
+    finish: async () => ({
+      result: { replication: await watch.stop() },
+      files: { "replication.parquet": (path) => watch.write(path) },
+    }),
+  };
+}

@@ -1,0 +1,117 @@
+import { formatCount, formatMs, formatRate, formatRatio, latencyText } from "../../analysis/report/format.ts";
+import { type Html, html, nothing, table } from "../../analysis/report/html.ts";
+import { type Bar, lanes } from "../../analysis/report/lanes.ts";
+import type { Summary, TextTable } from "../../schema/summary.ts";
+
+type Found = NonNullable<Summary["replication"]>;
+type Nodes = NonNullable<Summary["nodes"]>;
+
+/** Draws the spread of acknowledged writes. Returns null if nothing was written. */
+export function replicationSection(summary: Summary): Html | null {
+  const { replication: found, nodes = [] } = summary;
+  if (found === undefined || found.events === 0) {
+    return null;
+  }
+  const { caption, heads, rows } = replicationTable(found, nodes);
+  return html`${spreadFigure(found, nodes)}
+${table(caption, heads, rows)}
+${writesTable(summary)}
+${faultTable(summary, found)}
+<p class="note">Accepted: acknowledged writes, at a member those that it acknowledged. Persisted: the share that showed at the member that acknowledged them. Replicated: the share that showed there within ${formatMs(found.deadline_ms)}. 0 ms: it showed there before its writer was told. Each time may be off by ${formatMs(found.error_ms)} to either side.</p>`;
+}
+
+/** Times to replicate to a majority, to all members and to each, as ranges on a logarithmic scale. */
+function spreadFigure({ all_ms, majority_ms, deadline_ms: deadlineMs }: Found, nodes: Nodes): Html {
+  const spreads = [
+    { name: "majority", times: majority_ms },
+    { name: "all members", times: all_ms },
+    ...nodes.map(({ pod, replication_ms }) => ({ name: pod, times: replication_ms })),
+  ];
+  const all = spreads.flatMap(({ times }) => Object.values(times).flatMap((ms) => (ms !== null && ms > 0 ? ms : [])));
+  const low = Math.floor(Math.log10(Math.min(deadlineMs / 10, ...all)));
+  const decades = Math.ceil(Math.log10(deadlineMs)) - low;
+  const place = (ms: number | null): number => (Math.log10(Math.max(ms ?? deadlineMs, 10 ** low)) - low) / decades;
+  const words = (ms: number | null): string => (ms === null ? "over the deadline" : formatMs(ms));
+  const colors = { usual: "var(--line-1)", slow: "var(--line-2)", deadline: "var(--bad)" };
+  const rows = spreads.map(({ name, times: { p50, p99, p999 } }) => {
+    const bars: Bar[] = [
+      { from: 0, to: place(p50), color: "var(--rule)" },
+      { from: place(p50), to: place(p99), color: colors.usual },
+      { from: place(p99), to: place(p999), color: colors.slow },
+      { from: place(deadlineMs), to: place(deadlineMs), color: colors.deadline },
+    ];
+    return { name, hint: `${name}: p50 ${words(p50)}, p99 ${words(p99)}, p99.9 ${words(p999)}`, bars };
+  });
+  return lanes({
+    id: "replication",
+    title: "Time from acknowledgement to being seen elsewhere",
+    description: `${rows
+      .slice(0, 12)
+      .map(({ hint }) => hint)
+      .join(". ")}.`,
+    keys: [
+      { name: "p50 to p99", color: colors.usual, shape: "swatch" },
+      { name: "p99 to p99.9", color: colors.slow, shape: "swatch" },
+      { name: "deadline", color: colors.deadline, shape: "upright solid" },
+    ],
+    rows,
+    ticks: Array.from({ length: decades + 1 }, (_, index) => {
+      return { at: index / decades, text: formatMs(10 ** (low + index)) };
+    }),
+  });
+}
+
+/** Table of writes by member; nothing for summaries without them. */
+function writesTable(summary: Summary): Html {
+  const rows = (summary.nodes ?? []).flatMap(({ pod, ordinal, writes }) => {
+    if (writes === undefined) return [];
+    const { count, rate, success_ratio: share } = writes;
+    const latencies = (["p50", "p99", "p999"] as const).map((name) =>
+      count === 0 ? "none" : latencyText(summary, `writes.${ordinal}`, name),
+    );
+    return [[pod, formatCount(count), formatRate(rate), share === null ? "none" : formatRatio(share), ...latencies]];
+  });
+  const heads = ["member", "answered:", "rate:", "success:", "p50:", "p99:", "p99.9:"];
+  return rows.length === 0 ? nothing : table("Writes by the member that answered", heads, rows);
+}
+
+/** A time to replicate; without a number it is over the deadline. */
+const spreadText = (ms: number | null, deadlineMs: number): string =>
+  ms === null ? `> ${formatMs(deadlineMs)}` : formatMs(ms);
+
+/** The table has no rows if nothing was written. */
+export function replicationTable(found: Found, nodes: Nodes): TextTable {
+  const share = (ratio: number | null): string => (ratio === null ? "–" : formatRatio(ratio));
+  const row = (name: string, spread: (typeof nodes)[number]["replication_ms"], ...shares: readonly string[]) => [
+    ...[name, ...shares],
+    ...[spread.p50, spread.p99, spread.p999, spread.max].map((ms) => spreadText(ms, found.deadline_ms)),
+  ];
+  const counts = (count: number, persisted: number | null, replicated: number | null): string[] => {
+    return [formatCount(count), share(persisted), share(replicated)];
+  };
+  return {
+    caption: "From the acknowledgement of a write until it showed there",
+    heads: ["replication to", "accepted:", "persisted:", "replicated:", "p50:", "p99:", "p99.9:", "max:"],
+    rows:
+      found.events === 0
+        ? []
+        : [
+            row("every member", found.all_ms, ...counts(found.events, found.persisted_ratio, found.replicated_ratio)),
+            row(`${found.majority} of ${nodes.length}`, found.majority_ms, "", "", ""),
+            ...nodes.map((node) =>
+              row(node.pod, node.replication_ms, ...counts(node.accepted, node.persisted_ratio, node.replicated_ratio)),
+            ),
+          ],
+  };
+}
+
+function faultTable({ faults }: Summary, { deadline_ms }: Found): Html {
+  const rows = faults.flatMap(({ kind, meanwhile }, position) => {
+    const spread = meanwhile?.replication_ms;
+    return spread === undefined
+      ? []
+      : [[`${position + 1}: ${kind}`, ...[spread.p50, spread.p99].map((ms) => spreadText(ms, deadline_ms))]];
+  });
+  const caption = "Time until every member had the writes that were acknowledged during each fault";
+  return rows.length === 0 ? nothing : table(caption, ["fault", "p50:", "p99:"], rows);
+}

@@ -1,0 +1,99 @@
+import { fileURLToPath } from "node:url";
+import { z } from "zod";
+import type { BuiltInChecker } from "../../checkers/checker.ts";
+import { addChecker, addedCheckersOf, allCheckers, violationKinds } from "../../checkers/index.ts";
+import { bundledModule } from "../../schema/bundled-module.ts";
+import { InputError, messageOf } from "../../schema/errors.ts";
+import type { Experiment } from "../../schema/experiment.ts";
+import { importModule } from "../../schema/load.ts";
+import { metricKinds } from "../../schema/metric-names.ts";
+import { runMetricsOf } from "../../schema/metrics.ts";
+import { checkerFile } from "../../schema/run.ts";
+import { systemOf, systems } from "../../schema/systems/index.ts";
+
+/** The code shares the ConfigMap of the run specification, which holds 1 MiB. */
+const mostBytes = 500_000;
+
+/** The module of each registered checker, by checker name. */
+const modules = new Map<string, string>();
+
+const name = z.string().regex(/^[a-z][a-z0-9-]*$/, { error: "write lowercase letters, digits and dashes" });
+const metricName = z.string().regex(/^[a-z][a-z0-9_]*$/);
+const bound = z.number().optional();
+const checkerSchema = z.strictObject({
+  name,
+  title: z.string(),
+  metrics: z.record(metricName, z.looseObject({ kind: z.enum(metricKinds), text: z.string() })),
+  violations: z
+    .record(
+      name,
+      z.strictObject({
+        description: z.string(),
+        metric: metricName,
+        min: bound,
+        max: bound,
+        strict: z.literal(true).optional(),
+      }),
+    )
+    .default({}),
+  appliesTo: z.function().optional(),
+  record: z.function().optional(),
+  judge: z.function(),
+});
+
+/**
+ * Registers the default export of a module as a checker.
+ *
+ * @throws InputError if the export is not a checker, or one of its names is taken
+ */
+export async function registerChecker(module: URL): Promise<void> {
+  const file = fileURLToPath(module);
+  if ([...modules.values()].includes(file)) return;
+  const refuse = (rule: string) => new InputError([{ at: file, path: "", rule, fix: "See docs/checkers.md." }]);
+  const checker: unknown = Object(await importModule(file)).default;
+  const { data, error } = checkerSchema.safeParse(checker);
+  if (data === undefined) throw refuse(`the default export is not a checker:\n${z.prettifyError(error)}`);
+  const knownMetrics = Object.values(systems).map((system) => runMetricsOf(system, allCheckers()));
+  const [taken] = [
+    ...allCheckers().flatMap((one) => (one.name === data.name ? `checker ${data.name}` : [])),
+    ...Object.keys(data.metrics).flatMap((metric) =>
+      knownMetrics.some((known) => metric in known) ? `metric ${metric}` : [],
+    ),
+    ...Object.keys(data.violations).flatMap((kind) => (violationKinds().has(kind) ? `kind of violation ${kind}` : [])),
+  ];
+  if (taken !== undefined) throw refuse(`the ${taken} already exists; choose another name.`);
+  for (const [kind, { metric, min, max }] of Object.entries(data.violations)) {
+    if (!(metric in data.metrics) || (min ?? max) === undefined) {
+      throw refuse(`the violation ${kind} needs one of the checker's own metrics, and min or max.`);
+    }
+  }
+  addChecker(checker as BuiltInChecker);
+  modules.set(data.name, file);
+}
+
+/**
+ * Bundles the project's checkers that record in an experiment.
+ *
+ * @returns the code by file name
+ * @throws InputError if an import is missing, or the code is too large
+ */
+export function bundleCheckers({ network }: Experiment): Record<string, string> {
+  let bytes = 0;
+  const recording = addedCheckersOf(systemOf(network)).filter(({ record }) => record !== undefined);
+  return Object.fromEntries(
+    recording.map(({ name }) => {
+      const file = modules.get(name) ?? name;
+      try {
+        const code = bundledModule(file);
+        bytes += Buffer.byteLength(code);
+        if (bytes > mostBytes)
+          throw new Error(`checkers with their imports take ${bytes} bytes, and the limit is ${mostBytes}`);
+        return [checkerFile(name), code];
+      } catch (error) {
+        throw new InputError([
+          { at: file, path: "", rule: `the checker cannot be sent to the drivers: ${messageOf(error)}.` },
+        ]);
+      }
+    }),
+  );
+}

@@ -1,0 +1,32 @@
+import { defineChecker } from "orrery/checker";
+
+/** A member may be down or slow during a fault, but it must never answer with status 500. */
+export default defineChecker<{ member: number; atMs: number }[]>({
+  name: "server-errors",
+  title: "Server errors",
+  metrics: { server_errors: { kind: "count", text: "answers with status 500" } },
+  violations: {
+    "server-error": { description: "A member reported an internal error.", metric: "server_errors", max: 0 },
+  },
+  record() {
+    const observations: { member: number; atMs: number }[] = [];
+    return {
+      completed({ outcome, completedUs }) {
+        if (outcome.code === "http_500") observations.push({ member: outcome.endpoint, atMs: completedUs / 1000 });
+      },
+      finish: () => ({ observations }),
+    };
+  },
+  judge({ observations, measureFromMs }) {
+    const errors = observations.flat();
+    return {
+      metrics: { server_errors: errors.length },
+      violations: errors.slice(0, 10).map(({ member, atMs }) => ({
+        kind: "server-error",
+        text: `member ${member} answered with status 500`,
+        atMs: atMs - measureFromMs,
+      })),
+      coverage: "Every answer was checked.",
+    };
+  },
+});

@@ -1,0 +1,17 @@
+/** The package `orrery/checker`: the interface for checkers of your own. All exports are stable. */
+import type { Checker } from "../checkers/checker.ts";
+
+export { html, table } from "../analysis/report/html.ts";
+export type {
+  Checker,
+  Doubt,
+  Judgement,
+  RecordedOperation,
+  RecordedRun,
+  Recorder,
+  Violation,
+} from "../checkers/checker.ts";
+
+/** Returns its argument. Use it to infer the type of the observations. */
+export const defineChecker = <Observations = undefined>(checker: Checker<Observations>): Checker<Observations> =>
+  checker;

@@ -1,0 +1,45 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { BuiltInChecker, BuiltInRecorder, BuiltInRecording, DriverWorker } from "../../checkers/checker.ts";
+import { builtInCheckers } from "../../checkers/index.ts";
+import { checkerFile, type RunSpec } from "../../schema/run.ts";
+import type { Completed } from "./load.ts";
+
+/**
+ * Loads the checkers that can record in a run.
+ *
+ * @param folder The folder with the code of the project's own checkers. A checker without a file there records nothing.
+ */
+export async function loadCheckers({ checkers = [] }: RunSpec, folder: string): Promise<BuiltInChecker[]> {
+  const files = checkers.map((name) => join(folder, checkerFile(name))).filter(existsSync);
+  const modules = await Promise.all(files.map((file) => import(pathToFileURL(file).href)));
+  return [...builtInCheckers, ...modules.map((module) => module.default)];
+}
+
+/** Starts the recorder of each checker in one worker, and combines them into one. */
+export async function startRecorders(checkers: readonly BuiltInChecker[], worker: DriverWorker) {
+  const recorders = new Map<string, BuiltInRecorder>();
+  for (const checker of checkers) {
+    const recorder = await checker.record?.(worker);
+    if (recorder !== undefined) recorders.set(checker.name, recorder);
+  }
+  return {
+    completed(operation: Completed, isMeasured: boolean): void {
+      for (const recorder of recorders.values()) recorder.completed?.(operation, isMeasured);
+    },
+    async afterLoad(): Promise<void> {
+      for (const recorder of recorders.values()) await recorder.afterLoad?.();
+    },
+    async finish(): Promise<Required<Pick<BuiltInRecording, "result" | "files">>> {
+      const [result, files, observations] = [{}, {}, {}];
+      for (const [name, recorder] of recorders) {
+        const recording = await recorder.finish();
+        Object.assign(result, recording.result);
+        Object.assign(files, recording.files);
+        if (recording.observations !== undefined) Object.assign(observations, { [name]: recording.observations });
+      }
+      return { result: { ...result, ...(Object.keys(observations).length > 0 && { observations }) }, files };
+    },
+  };
+}
