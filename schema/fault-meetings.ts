@@ -1,4 +1,4 @@
-import { occurrences } from "./fault-times.ts";
+import { occurrences, type Repeat } from "./fault-times.ts";
 import { countOfShare, countOfTarget, type WrittenTarget } from "./faults.ts";
 import { type Finding, orMore } from "./fixes.ts";
 
@@ -7,7 +7,7 @@ interface Fault {
   /** Both in ms, after the measure phase began; a kill lasts no time of its own. */
   readonly at: number;
   readonly for?: number;
-  readonly repeat?: { readonly every: number; readonly times: number } | undefined;
+  readonly repeat?: Repeat;
   readonly target: WrittenTarget;
 }
 

@@ -76,14 +76,9 @@ export function withTime<Fault extends { readonly at: Written }>(fault: Fault): 
 }
 
 /** A fault as often as it happens, each time with its own start. */
-export function occurrences<Fault extends { readonly at: number; readonly repeat?: Repeat | undefined }>(
-  fault: Fault,
-): Fault[] {
+export function occurrences<Fault extends { readonly at: number; readonly repeat?: Repeat }>(fault: Fault): Fault[] {
   const { every, times } = fault.repeat ?? { every: 0, times: 1 };
   return Array.from({ length: times }, (_, turn) => ({ ...fault, at: fault.at + turn * every }));
 }
 
-interface Repeat {
-  readonly every: number;
-  readonly times: number;
-}
+export type Repeat = z.output<typeof timing.repeat>;

@@ -88,21 +88,16 @@ function goneOf(record: PodRecord, pods: readonly PodRecord[], faults: readonly 
   if (atMs === null) return [];
   const next = pods.find((other) => other.pod === pod && other.seenAtMs >= atMs && other.uid !== uid);
   const isOther = next !== undefined && next.revision !== revision;
-  const isMeant = faults.some(({ kind, actedAtMs, replicas = 0, members }) =>
-    members.some(
-      (member) =>
-        isBetween(atMs, actedAtMs, null) &&
-        (faultTraits[kind].isReplaced
-          ? member.uid === uid
-          : faultTraits[kind].changes === "membership" &&
-            member.pod === pod &&
-            member.ordinal >= replicas &&
-            seenAtMs <= (actedAtMs ?? 0)),
-    ),
-  );
-  const isUpgraded = faults.some(
-    ({ kind, members }) => faultTraits[kind].changes === "version" && members.some((one) => one.uid === uid),
-  );
+  const isMeant = faults.some(({ kind, actedAtMs, replicas = 0, members }) => {
+    const { isReplaced, changes } = faultTraits[kind];
+    const isHit = (member: FaultEvidence["members"][number]): boolean =>
+      isReplaced
+        ? member.uid === uid
+        : changes === "membership" && member.pod === pod && member.ordinal >= replicas && seenAtMs <= (actedAtMs ?? 0);
+    return isBetween(atMs, actedAtMs, null) && members.some(isHit);
+  });
+  const upgrades = faults.filter(({ kind }) => faultTraits[kind].changes === "version");
+  const isUpgraded = upgrades.some(({ members }) => members.some((one) => one.uid === uid));
   const by = isUpgraded || (isMeant && !isOther) ? "fault" : isOverOwnLimit(why) ? "itself" : "others";
   const what = isOther ? `replaced by one with other settings${imageChange(record, next)}` : "deleted";
   return [{ pod, atMs, by, what: why === null ? what : `${what} (${why})` }];

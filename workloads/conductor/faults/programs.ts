@@ -1,4 +1,4 @@
-import type { PlannedMemberFault } from "../../../schema/run.ts";
+import type { MemberFaultKind } from "../../../schema/faults.ts";
 import { clock } from "./clock.ts";
 import type { FaultProgram } from "./context.ts";
 import { disk } from "./disk.ts";
@@ -10,15 +10,6 @@ import { rewire } from "./rewire.ts";
 import { slow } from "./slow.ts";
 import { wipe } from "./wipe.ts";
 
-/** The program for each kind of fault that hits members. */
-export const faultPrograms: Readonly<Record<PlannedMemberFault["kind"], FaultProgram>> = {
-  kill,
-  pause,
-  slow,
-  rewire,
-  wipe,
-  power,
-  clock,
-  disk,
-  memory,
-};
+type Programs = Readonly<Record<MemberFaultKind, FaultProgram>>;
+/** The program that injects and verifies each kind of member fault. */
+export const faultPrograms: Programs = { kill, pause, slow, rewire, wipe, power, clock, disk, memory };
