@@ -1,6 +1,6 @@
 import type { Footprint } from "../schema/preview.ts";
 import type { RenderedResource } from "../stacks/render.ts";
-import { needsOf, sum } from "../targets/fit/needs.ts";
+import { needsOf, sum } from "../targets/preflight/needs.ts";
 
 /** Sums what the Kubernetes objects of a graph request once all of them run. */
 export function footprintOf(graph: readonly RenderedResource[]): Footprint {

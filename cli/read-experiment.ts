@@ -15,7 +15,9 @@ export async function readExperiment(
       : await (await import("./cluster/deployed-network.ts")).deployedNetwork(network, options, session);
   const loaded = await loadExperiment([...deployed.files, ...files], { ...deployed.changes, ...options.set });
   const idle =
-    options.image === undefined ? [] : (await import("./deployment/idle-images.ts")).idleImages(options.image, loaded);
+    options.image === undefined
+      ? []
+      : (await import("./stages/prepare/unused-images.ts")).unusedImages(options.image, loaded);
   for (const warning of [...loaded.warnings, ...idle]) {
     session.console.warn(formatProblem(warning));
   }

@@ -1,17 +1,16 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { type Deployed, deployedOf } from "../components/kubernetes/deployed.ts";
-import { asDeployed, lossProblems, type SizedVolume, type StoredData } from "../components/kubernetes/stored-data.ts";
+import { asDeployed, type SizedVolume, type StoredData } from "../components/kubernetes/stored-data.ts";
 import { namespaceOf } from "../components/names.ts";
 import { type Plan, planDeployment } from "../components/plan.ts";
 import { storedData } from "../components/systems.ts";
-import { InputError } from "../schema/errors.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
-import type { DataChange } from "../schema/preview.ts";
 import type { TargetSettings, TargetTraits } from "../targets/module.ts";
 import { resourcesInState } from "../targets/program-parts.ts";
 import type { TargetName } from "../targets/registry.ts";
 import type { DataPlace } from "../targets/volumes.ts";
+import { refuseDataLoss } from "./data-loss.ts";
 
 /**
  * Plans the update of a stack so that its data can still be used afterwards; changes nothing yet.
@@ -30,14 +29,15 @@ export async function planUpdate(
   });
   const deployed = await deployedNow(storedData(loaded.experiment, target), place);
   const plan = planDeployment(loaded, target, deployed);
-  refuseLoss(plan.changes);
+  const override = `pulumi destroy --stack ${pulumi.getStack()}`;
+  refuseDataLoss(plan.changes, { override });
   if (plan.changes.length === 0 && !deployed.sets.some(({ deletesVolumes }) => deletesVolumes)) {
     return { plan, prepare: async () => undefined };
   }
   const { changesOfData, growVolumes, retainVolumes } = await import("../targets/volumes.ts"); // loads slowly
   const there = await place();
   const data = asDeployed(deployed, plan.wanted);
-  refuseLoss(await changesOfData(there, plan.known, data));
+  refuseDataLoss(await changesOfData(there, plan.known, data), { override });
   return {
     plan,
     prepare: async () => {
@@ -60,11 +60,6 @@ async function deployedNow(wanted: StoredData, place: () => Promise<DataPlace>):
   const { deployedIn } = await import("../targets/volumes.ts");
   const { claims } = await deployedIn(await place());
   return { ...deployed, claims };
-}
-
-function refuseLoss(changes: readonly DataChange[]): void {
-  const problems = lossProblems(changes, `pulumi destroy --stack ${pulumi.getStack()}`);
-  if (problems.length > 0) throw new InputError(problems);
 }
 
 async function kubeConfigOf(name: TargetName, settings: TargetSettings): Promise<KubeConfig> {

@@ -12,8 +12,8 @@ import { changesOf, type DataRecord, type SizedVolume, type StoredData } from ".
 import { RunFailure } from "../schema/errors.ts";
 import type { DataChange } from "../schema/preview.ts";
 import { formatBytes } from "../schema/units.ts";
-import { amount } from "./fit/needs.ts";
 import { answered, coreApi } from "./kube-client.ts";
+import { amount } from "./preflight/needs.ts";
 
 /** The place of data: a namespace of a cluster. */
 export interface DataPlace {

@@ -99,7 +99,15 @@ export const suites = {
     setup: ["cluster"],
     concurrency: 2,
     covers: [
-      ...["test/releases", "components/kubernetes", "components/kv", "nodes/kv/src/store", "cli/stack", "stacks"],
+      ...[
+        "test/releases",
+        "components/kubernetes",
+        "components/kv",
+        "nodes/kv/src/store",
+        "cli/pulumi",
+        "cli/stages",
+        "stacks",
+      ],
       ...["nodes/quorum/go.mod", "images/ceramic", "toolchain/kubo"],
     ],
   },
@@ -141,9 +149,9 @@ export const suites = {
   },
   deployments: {
     level: "all",
-    include: e2e("mishaps", "context", "stored-data"),
+    include: e2e("error-recovery", "context", "stored-data"),
     setup: ["cluster"],
-    covers: ["components/kubernetes", "cli/deployment", "cli/stack", "cli/runs", "stacks", "targets"],
+    covers: ["components/kubernetes", "cli/{stages,pulumi,journal,studies}", "stacks", "targets"],
   },
   "quorum-variants": {
     level: "all",
@@ -188,10 +196,10 @@ export const suites = {
   },
 
   /** Fuzzing: no reader may crash, hang or exhaust memory on malformed input. */
-  nonsense: {
+  fuzz: {
     level: "all",
     isEndurance: true,
-    include: ["test/nonsense/*.test.ts"],
+    include: ["test/fuzz/*.test.ts"],
     covers: ["schema/load.ts", "schema/keramik", "analysis/results", "nodes/{kv,mesh,ptm,cas,shared}"],
   },
   /** Fault searches in networks with known defects. */
@@ -216,7 +224,7 @@ export const suites = {
     isEndurance: true,
     include: e2e("crashes"),
     setup: ["cluster"],
-    covers: ["local/cluster", "cli/stack", "cli/runs"],
+    covers: ["local/cluster", "cli/{stages,pulumi,journal,studies}"],
   },
 } as const satisfies Readonly<Record<string, Suite>>;
 

@@ -2,11 +2,11 @@ import { relative, resolve } from "node:path";
 import { refusal } from "../../schema/errors.ts";
 import { isNetworkField } from "../../schema/keramik/changes.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { preparePulumi } from "../deployment/targets.ts";
-import { stackName } from "../stack/find-stack.ts";
-import { projectFolder } from "../stack/project.ts";
-import { ExperimentStack } from "../stack/stack.ts";
-import { storedSettings } from "../stack/stack-file.ts";
+import { stackName } from "../pulumi/find-stack.ts";
+import { projectFolder } from "../pulumi/project.ts";
+import { ExperimentStack } from "../pulumi/stack.ts";
+import { storedSettings } from "../pulumi/stack-file.ts";
+import { preparePulumi } from "../stages/prepare/target.ts";
 import type { CommonOptions, Session } from "../terminal/session.ts";
 
 /**

@@ -10,7 +10,7 @@ import {
 import { agentName, agentNamespaceOf, namespaceOf } from "../../components/names.ts";
 import { messageOf, RunFailure } from "../../schema/errors.ts";
 import { answered, coreApi } from "../../targets/kube-client.ts";
-import type { StackRecord } from "../stack/known-namespaces.ts";
+import type { StackRecord } from "../pulumi/known-namespaces.ts";
 
 const deletionTimeoutMs = 600_000;
 /** Clocks of clusters and their users differ by less than this. */

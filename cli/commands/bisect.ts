@@ -7,8 +7,9 @@ import type { RunRecord } from "../../schema/comparison.ts";
 import { exitCodes, refusal } from "../../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment } from "../../schema/load.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { carryOut, newRunId } from "../runs/carry-out.ts";
-import { StackRuns } from "../runs/stack-runs.ts";
+import { newRunId } from "../stages/request.ts";
+import { executeRun } from "../stages/run.ts";
+import { StackRuns } from "../studies/stack-runs.ts";
 import { listed, wholeNumber } from "../terminal/options.ts";
 import { openSession, type ResultsOptions, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
@@ -93,7 +94,7 @@ async function runVersion(
     signals.command.throwIfAborted();
     const run = newRunId(new Date());
     console.info(`${version}: run ${runs.length + 1} of ${count}, ${run}`);
-    const { folder } = await carryOut(await stack.request(loaded, run));
+    const { folder } = await executeRun(await stack.request(loaded, run));
     const { record, against } = await readRunRecord(folder);
     if (against.length === 0) {
       runs.push(record);

@@ -18,11 +18,11 @@ import { runningCluster, targetNames } from "../../targets/registry.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { kubernetesPlugin } from "../../toolchain/pulumi.ts";
 import { sourceRoot } from "../../toolchain/source-root.ts";
-import { chooseTarget, preparePulumi, targetName } from "../deployment/targets.ts";
-import { stackName, withStoredOptions } from "../stack/find-stack.ts";
-import { projectFolder } from "../stack/project.ts";
-import { ExperimentStack } from "../stack/stack.ts";
-import { fileConfig } from "../stack/stack-file.ts";
+import { stackName, withStoredOptions } from "../pulumi/find-stack.ts";
+import { projectFolder } from "../pulumi/project.ts";
+import { ExperimentStack } from "../pulumi/stack.ts";
+import { fileConfig } from "../pulumi/stack-file.ts";
+import { chooseTarget, preparePulumi, targetName } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession, type Session, targetCommand, workOptions } from "../terminal/session.ts";
 
 interface PreviewOptions extends CommonOptions {

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { exitCodes, refusal } from "../../schema/errors.ts";
-import { findUncollected, forgetUncollected } from "../runs/uncollected.ts";
+import { findUncollected, forgetUncollected } from "../journal/uncollected.ts";
 import { openSession, type ResultsOptions, targetCommand } from "../terminal/session.ts";
 
 /** `orrery collect <run>`: the results of a run whose command died. */
@@ -12,11 +12,11 @@ export const command = targetCommand()
     const results = resolve(options.results);
     const { loaded, run } = await findUncollected(results, argument);
     // Pulumi and the Kubernetes client load slowly; mistakes are told at once.
-    const { deployedStack } = await import("../stack/open-stack.ts");
-    const { takeUp } = await import("../runs/carry-out.ts");
-    const { announce } = await import("../runs/judge.ts");
-    const opened = await deployedStack(loaded, options, session);
-    const outcome = await takeUp({ ...opened, loaded, run, results, ...session });
+    const { startDeployedStack } = await import("../stages/prepare/stack.ts");
+    const { resumeRun } = await import("../stages/run.ts");
+    const { announce } = await import("../stages/judge/judge.ts");
+    const opened = await startDeployedStack(loaded, options, session);
+    const outcome = await resumeRun({ ...opened, loaded, run, results, ...session });
     session.console.settle();
     if (outcome === undefined) {
       await forgetUncollected(results, loaded, run);

@@ -1,4 +1,4 @@
-import { findStack } from "../stack/find-stack.ts";
+import { findStack } from "../pulumi/find-stack.ts";
 import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
 interface DestroyOptions extends CommonOptions {

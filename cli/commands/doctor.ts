@@ -5,12 +5,12 @@ import type { Experiment } from "../../schema/experiment.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import type { Check } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { planFor } from "../deployment/plan.ts";
-import { fitChecks, possibleFaultChecks } from "../deployment/preflight.ts";
-import { type ChosenTarget, chooseTarget } from "../deployment/targets.ts";
+import { withStoredOptions } from "../pulumi/find-stack.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { tryRequests } from "../runs/trials.ts";
-import { withStoredOptions } from "../stack/find-stack.ts";
+import { possibleFaultChecks, preflightChecks } from "../stages/check/preflight.ts";
+import { tryRequests } from "../stages/check/trials.ts";
+import { planFor } from "../stages/plan/plan.ts";
+import { type ChosenTarget, chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
 const marks = { ok: styleText("green", "ok  "), warn: styleText("yellow", "warn"), fail: styleText("red", "fail") };
@@ -64,7 +64,7 @@ async function clusterChecks(
         experiment === undefined
           ? []
           : [
-              ...(await fitChecks(chosen, connection, await planFor(chosen, { experiment }))),
+              ...(await preflightChecks(chosen, connection, await planFor(chosen, { experiment }))),
               ...(await tryRequests(kubeConfigOf(connection), experiment)),
             ];
       const possible = await possibleFaultChecks(chosen, connection);

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { preparePulumi } from "../deployment/targets.ts";
+import { preparePulumi } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
 /** `eval "$(orrery env)"`: what plain pulumi needs to act on the same stacks. */

@@ -3,8 +3,8 @@ import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { backendUrl } from "../../toolchain/pulumi.ts";
 import { deleteLeftover, findLeftovers, type Leftover } from "../cluster/leftovers.ts";
-import { chooseTarget } from "../deployment/targets.ts";
-import { stackRecords } from "../stack/known-namespaces.ts";
+import { stackRecords } from "../pulumi/known-namespaces.ts";
+import { chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession, type Session, targetCommand } from "../terminal/session.ts";
 
 interface CleanupOptions extends CommonOptions {

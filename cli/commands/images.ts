@@ -13,7 +13,7 @@ import { formatBytes } from "../../schema/units.ts";
 import { buildHere, buildsItself } from "../../targets/images.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools } from "../../toolchain/toolchain.ts";
-import { chooseTarget } from "../deployment/targets.ts";
+import { chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession, type Session, targetCommand, workOptions } from "../terminal/session.ts";
 
 interface RegistryFlags extends CommonOptions {

@@ -1,5 +1,5 @@
 import { readExperiment } from "../read-experiment.ts";
-import { openStackOnly } from "../stack/open-stack.ts";
+import { openOrCreateStack } from "../stages/prepare/stack.ts";
 import { type CommonOptions, filesArgument, openSession, setOption, targetCommand } from "../terminal/session.ts";
 
 /** `orrery init <experiment>`: make the stack and its root secret, for work with plain pulumi. */
@@ -9,7 +9,7 @@ export const command = targetCommand()
   .action(async (files: string[], options: CommonOptions) => {
     const session = openSession(options);
     const loaded = await readExperiment(files, session, options);
-    const { stack, config } = await openStackOnly(loaded, options, session);
+    const { stack, config } = await openOrCreateStack(loaded, options, session);
     await stack.configure(config);
     const use = `eval "$(npx orrery env)" && pulumi preview --stack ${stack.name}`;
     session.console.result(`stack ${stack.name} is ready for: ${use}`, { stack: stack.name });

@@ -1,12 +1,12 @@
 import { RunFailure } from "../../schema/errors.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { runningCluster } from "../../targets/registry.ts";
-import { chooseTarget } from "../deployment/targets.ts";
 import { KvClient } from "../kv/client.ts";
 import { carryOut, commandNames, helpText } from "../kv/commands.ts";
 import { readCommands } from "../kv/prompt.ts";
 import { DeployedStore } from "../kv/store.ts";
-import { findExperiment } from "../stack/find-stack.ts";
+import { findExperiment } from "../pulumi/find-stack.ts";
+import { chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
 /** A request that no member takes is tried again for so long: while somebody waits, and while nobody does. */

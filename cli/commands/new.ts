@@ -7,7 +7,7 @@ import { packageOf } from "../../components/system-package.ts";
 import { InputError, refusal } from "../../schema/errors.ts";
 import { firstSystem, systemNames } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
-import { packageFolder } from "../stack/project.ts";
+import { packageFolder } from "../pulumi/project.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
 interface NewOptions extends CommonOptions {

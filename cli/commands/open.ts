@@ -13,8 +13,8 @@ import { runningCluster } from "../../targets/registry.ts";
 import { forwardPort, type PodPort } from "../cluster/forward.ts";
 import { ingressAddress } from "../cluster/ingress-address.ts";
 import { readyPodsOf } from "../cluster/pods.ts";
-import { chooseTarget } from "../deployment/targets.ts";
-import { findExperiment } from "../stack/find-stack.ts";
+import { findExperiment } from "../pulumi/find-stack.ts";
+import { chooseTarget } from "../stages/prepare/target.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import {
   deployedArgument,
@@ -57,7 +57,7 @@ async function openReport(run: string | undefined, options: OpenOptions, { conso
   if (run === undefined) {
     throw refusal("report", "which run is not said.", "Write `orrery open report <experiment>[/<run-id>]`.");
   }
-  const { judge } = await import("../runs/judge.ts"); // loads slowly
+  const { judge } = await import("../stages/judge/judge.ts"); // loads slowly
   const { reports } = await judge(await findRun(resolve(options.results), run));
   console.result(reports.html, { report: reports.html });
   if (options.browser) openInBrowser(reports.html, console);

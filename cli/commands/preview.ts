@@ -3,11 +3,11 @@ import type { LoadedExperiment } from "../../schema/load.ts";
 import { objectName, type RenderedResource } from "../../stacks/render.ts";
 import { sampleGraph } from "../../stacks/sample.ts";
 import { targetTraits } from "../../targets/registry.ts";
-import { describeData, planOnCluster } from "../deployment/plan.ts";
-import { type ChosenTarget, chooseTarget } from "../deployment/targets.ts";
+import { withStoredOptions } from "../pulumi/find-stack.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { withStoredOptions } from "../stack/find-stack.ts";
-import { openStackOnly } from "../stack/open-stack.ts";
+import { describeData, planOnCluster } from "../stages/plan/plan.ts";
+import { openOrCreateStack } from "../stages/prepare/stack.ts";
+import { type ChosenTarget, chooseTarget } from "../stages/prepare/target.ts";
 import { type DeploymentOptions, deploymentCommand, openSession } from "../terminal/session.ts";
 
 /** `orrery preview <experiment>`: what `up` would change; without a cluster, what it would make. */
@@ -32,7 +32,7 @@ export const command = deploymentCommand().action(async (files: string[], given:
   }
   const { data } = await planOnCluster(chosen, connection, loaded, options.discardData);
   const lines = describeData(data);
-  const { stack, config } = await openStackOnly(loaded, options, session, connection);
+  const { stack, config } = await openOrCreateStack(loaded, options, session, connection);
   const isLostElsewhere = (await stack.presence(connection)) === "lost elsewhere";
   if (isLostElsewhere || data.outcome === "discarded") {
     const resources = await wholePlan(chosen, loaded);

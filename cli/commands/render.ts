@@ -10,10 +10,10 @@ import type { LoadedExperiment } from "../../schema/load.ts";
 import { kustomization, manifests, operatorStack, type Secrets } from "../../stacks/manifests.ts";
 import { sampleGraph } from "../../stacks/sample.ts";
 import { findImages, requireImages } from "../../targets/images.ts";
-import { planFor } from "../deployment/plan.ts";
-import { chooseTarget } from "../deployment/targets.ts";
+import { fileConfig } from "../pulumi/stack-file.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { fileConfig } from "../stack/stack-file.ts";
+import { planFor } from "../stages/plan/plan.ts";
+import { chooseTarget } from "../stages/prepare/target.ts";
 import {
   type CommonOptions,
   filesArgument,

@@ -6,7 +6,7 @@ import type { NamedOverlay } from "../../analysis/report/figures.ts";
 import { overlayOfRuns, type ReportFormat, reportFiles, writeIndex } from "../../analysis/report/files.ts";
 import { findRun, runFolders } from "../../analysis/results/run-folders.ts";
 import { refusal } from "../../schema/errors.ts";
-import { announce, judge } from "../runs/judge.ts";
+import { announce, judge } from "../stages/judge/judge.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { openSession, type ResultsOptions, type Session } from "../terminal/session.ts";
 

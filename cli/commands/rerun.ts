@@ -4,7 +4,7 @@ import { readRunRecord, recordOf } from "../../analysis/compare/runs.ts";
 import { readSummary } from "../../analysis/earlier-summary.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { readExperiment } from "../read-experiment.ts";
-import type { RunOnceOptions } from "../runs/run-once.ts";
+import type { RunOnceOptions } from "../stages/run.ts";
 import { type CommonOptions, openSession, targetCommand } from "../terminal/session.ts";
 
 /** `orrery rerun <run>`: the experiment of a run once more. */
@@ -20,7 +20,7 @@ export const command = targetCommand()
     const options = { ...(await placeOf(folder, given)), ...given };
     const loaded = await readExperiment([join(folder, "experiment.yaml")], session);
     // Pulumi and the Kubernetes client load slowly; mistakes are told at once.
-    const { runOnce } = await import("../runs/run-once.ts");
+    const { runOnce } = await import("../stages/run.ts");
     await runOnce(loaded, { ...options, results }, session, ({ analysis }) => {
       const differences = differencesSince(earlier.record, recordOf(analysis).record);
       session.console.info(

@@ -1,5 +1,5 @@
 import { readExperiment } from "../read-experiment.ts";
-import type { RunOnceOptions } from "../runs/run-once.ts";
+import type { RunOnceOptions } from "../stages/run.ts";
 import { deploymentCommand, openSession } from "../terminal/session.ts";
 
 /** `orrery run <experiment>`: deploy, run, judge. */
@@ -11,6 +11,6 @@ export const command = deploymentCommand()
     const session = openSession(options);
     const loaded = await readExperiment(files, session, options);
     // Pulumi and the Kubernetes client load slowly; mistakes in the file are told at once.
-    const { runOnce } = await import("../runs/run-once.ts");
+    const { runOnce } = await import("../stages/run.ts");
     await runOnce(loaded, options, session);
   });

@@ -5,7 +5,7 @@ import { endpointSchema } from "../../schema/run.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { memberStatuses, statusText } from "../cluster/member-status.ts";
-import { findStack, placeOf } from "../stack/find-stack.ts";
+import { findStack, placeOf } from "../pulumi/find-stack.ts";
 import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
 const outputsSchema = z.object({ namespace: z.string(), members: z.array(endpointSchema) });

@@ -32,7 +32,7 @@ export const command = targetCommand()
     const session = openSession(options);
     const study = await loadStudy(file, options.set);
     for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
-    const { record, page } = await carryOut(study, file, options, session);
+    const { record, page } = await runOrResume(study, file, options, session);
     const outcome = studyOutcome(record);
     session.console.result(`${studyText(record)}\n\n${relative(process.cwd(), page)}`, { outcome, page, ...record });
     process.exitCode = exitCodes[outcome];
@@ -46,15 +46,15 @@ function duration(text: string): number {
 }
 
 /** Makes the runs that are missing, and the reports of all there are, also when it is interrupted. */
-async function carryOut(
+async function runOrResume(
   study: LoadedStudy,
   file: string,
   options: StudyOptions,
   session: Session,
 ): Promise<{ readonly record: StudyRecord; readonly page: string }> {
-  const { carryOutStudy, isComplete, newRecord } = await import("../runs/study.ts"); // loads Pulumi, slowly
-  const { carryOutSearch, searchesFaults } = await import("../runs/fault-search.ts");
-  const { StudyRuns } = await import("../runs/study-runs.ts");
+  const { runStudy, isComplete, newRecord } = await import("../studies/study.ts"); // loads Pulumi, slowly
+  const { runSearch, searchesFaults } = await import("../studies/fault-search.ts");
+  const { StudyRuns } = await import("../studies/study-runs.ts");
   const results = resolve(options.results);
   const earlier = await unfinished(study, results, options);
   let record = earlier !== undefined && !isComplete(study, earlier) ? earlier : newRecord(study, new Date());
@@ -68,8 +68,8 @@ async function carryOut(
   try {
     const { console } = session;
     const means = { runner, save, console, now: () => new Date(), budgetMs: options.budget };
-    if (searchesFaults(study)) await carryOutSearch(study, record, { ...means, folder: options.found, file });
-    else await carryOutStudy(study, record, means);
+    if (searchesFaults(study)) await runSearch(study, record, { ...means, folder: options.found, file });
+    else await runStudy(study, record, means);
     // After a search for faults nobody can use the network.
     await runner.close(options.destroy === true || searchesFaults(study), record.wasDeployed === true);
   } finally {

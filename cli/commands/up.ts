@@ -6,9 +6,9 @@ export const command = deploymentCommand().action(async (files: string[], option
   const session = openSession(options);
   const loaded = await readExperiment(files, session, options);
   // Pulumi and the Kubernetes client load slowly; mistakes in the file are told at once.
-  const { openStack } = await import("../stack/open-stack.ts");
-  const { deploy } = await import("../deployment/deploy.ts");
-  const { stack, target } = await openStack(loaded, options, session);
+  const { setUp } = await import("../stages/run.ts");
+  const { deploy } = await import("../stages/deploy/deploy.ts");
+  const { stack, target } = await setUp(loaded, options, session);
   await stack.configure({ run: undefined });
   await deploy({ ...session, stack, connection: target.connection, loaded });
   session.console.settle();

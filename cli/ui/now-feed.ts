@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { readSummary } from "../../analysis/earlier-summary.ts";
 import { experimentNames, uncollectedRuns } from "../../analysis/results/run-folders.ts";
 import type { Summary } from "../../schema/summary.ts";
-import { journalOf } from "../runs/journal.ts";
+import { journalOf } from "../journal/journal.ts";
 import { JournalReader, pulse } from "./follow-journal.ts";
 import type { Links } from "./links.ts";
 import { newMemory, nobodyRuns, type Parts, partsOf } from "./now-page.ts";

@@ -12,7 +12,7 @@ import { readStudy } from "../../analysis/study/folders.ts";
 import { leadOf, type StudyOutcome, studyOutcome } from "../../analysis/study/words.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type Summary, summarySchema } from "../../schema/summary.ts";
-import { journalOf } from "../runs/journal.ts";
+import { journalOf } from "../journal/journal.ts";
 import { pulse } from "./follow-journal.ts";
 
 /** A run that is kept. */

@@ -8,7 +8,7 @@ import { agentObjects } from "../../components/workload/fault-agents.ts";
 import { faultSchema } from "../../schema/faults.ts";
 import { shapeOf } from "../../schema/link-faults.ts";
 import type { PlannedFault } from "../../schema/run.ts";
-import { agentCheck } from "../../targets/fit/link-access.ts";
+import { agentCheck } from "../../targets/preflight/link-access.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { Kubernetes } from "../../workloads/conductor/kubernetes.ts";
 import { ChaosMesh } from "../../workloads/conductor/network/chaos-mesh.ts";

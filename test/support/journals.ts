@@ -1,6 +1,6 @@
 import { appendFile, mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { journalOf } from "../../cli/runs/journal.ts";
+import { journalOf } from "../../cli/journal/journal.ts";
 import type { FaultEvidence, RunSpec, RunStatus } from "../../schema/run.ts";
 import { type JournalLine, journalVersion } from "../../schema/run-journal.ts";
 

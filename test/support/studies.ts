@@ -1,5 +1,5 @@
-import type { StudyRunner, StudyStep } from "../../cli/runs/recorded-runs.ts";
-import { carryOutStudy, newRecord } from "../../cli/runs/study.ts";
+import type { StudyRunner, StudyStep } from "../../cli/studies/recorded-runs.ts";
+import { newRecord, runStudy } from "../../cli/studies/study.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { runRecord } from "../unit/compare/support.ts";
@@ -76,5 +76,5 @@ export async function simulatedStudy(file: string, network: SimulatedNetwork, se
   const now = clock(Date.UTC(2026, 0, seed));
   const console = { info: () => undefined, warn: () => undefined };
   const runner = new SimulatedRuns(network, seed);
-  return await carryOutStudy(study, newRecord(study, now()), { runner, save: async () => undefined, console, now });
+  return await runStudy(study, newRecord(study, now()), { runner, save: async () => undefined, console, now });
 }

@@ -2,9 +2,9 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { carryOutSearch, searchesFaults } from "../../../cli/runs/fault-search.ts";
-import type { StudyRunner, StudyStep } from "../../../cli/runs/recorded-runs.ts";
-import { isComplete, newRecord } from "../../../cli/runs/study.ts";
+import { runSearch, searchesFaults } from "../../../cli/studies/fault-search.ts";
+import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
+import { isComplete, newRecord } from "../../../cli/studies/study.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import type { Seen } from "../../../schema/study/break.ts";
 import { type LoadedStudy, loadStudy } from "../../../schema/study/load.ts";
@@ -49,11 +49,9 @@ async function carryOut(record: StudyRecord, runner: StudyRunner, now: () => Dat
     saved = structuredClone(changed);
   };
   const means = { runner, save, now, console: { info: () => undefined, warn: () => undefined } };
-  await carryOutSearch(study, record, { ...means, folder: join(folder, "found"), file: "break.yaml" }).catch(
-    (error) => {
-      if (!String(error).includes("killed")) throw error;
-    },
-  );
+  await runSearch(study, record, { ...means, folder: join(folder, "found"), file: "break.yaml" }).catch((error) => {
+    if (!String(error).includes("killed")) throw error;
+  });
   return saved;
 }
 

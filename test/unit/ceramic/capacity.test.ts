@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { sampleGraph } from "../../../stacks/sample.ts";
-import { needsOf, sum } from "../../../targets/fit/needs.ts";
+import { needsOf, sum } from "../../../targets/preflight/needs.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { shell } from "../../support/graph.ts";
 

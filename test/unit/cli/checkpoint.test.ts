@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { restoreCheckpoint } from "../../../cli/stack/checkpoint.ts";
+import { restoreCheckpoint } from "../../../cli/pulumi/checkpoint.ts";
 
 test("a checkpoint that a killed command left empty is the one before again, or gone", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-checkpoint-"));

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { askAgain } from "../../../cli/cluster/cluster-client.ts";
-import { ConductorClient } from "../../../cli/runs/conductor-client.ts";
+import { ConductorClient } from "../../../cli/stages/load/conductor-client.ts";
 import { coreApi } from "../../../targets/kube-client.ts";
 import { stubApiServer } from "../../support/https-server.ts";
 

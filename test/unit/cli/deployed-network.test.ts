@@ -2,8 +2,8 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
+import { fileConfig } from "../../../cli/pulumi/stack-file.ts";
 import { readExperiment } from "../../../cli/read-experiment.ts";
-import { fileConfig } from "../../../cli/stack/stack-file.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { deployedState, fakeHome, fakePulumi } from "../../support/fake-pulumi.ts";
 

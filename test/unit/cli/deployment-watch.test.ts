@@ -1,6 +1,6 @@
 import type { CoreV1Event, V1Pod, V1PodStatus } from "@kubernetes/client-node";
 import { beforeEach, expect, test } from "vitest";
-import { deploymentWatch } from "../../../cli/deployment/deployment-watch.ts";
+import { deploymentWatch } from "../../../cli/stages/deploy/deployment-watch.ts";
 
 let nowMs: number;
 let pods: V1Pod[];

@@ -2,13 +2,13 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { findStack } from "../../../cli/stack/find-stack.ts";
+import { findStack } from "../../../cli/pulumi/find-stack.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
 import { deployedState, fakeHome, fakePulumi } from "../../support/fake-pulumi.ts";
 import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
 
-/** `orrery destroy` with a fake pulumi and stub clusters: when it lets pulumi begin. test/e2e/mishaps.test.ts has the rest. */
+/** `orrery destroy` with a fake pulumi and stub clusters: when it lets pulumi begin. test/e2e/error-recovery.test.ts has the rest. */
 const context = "default";
 const stack = `destroyed-${process.pid}-context-default`;
 const namespace = { name: "orrery-destroyed", uid: "1b6a" };

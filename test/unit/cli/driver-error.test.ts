@@ -1,6 +1,6 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { driverError } from "../../../cli/runs/driver-error.ts";
+import { driverError } from "../../../cli/stages/load/driver-error.ts";
 
 const pod = (name: string, exitCode: number): V1Pod => ({
   metadata: { name },

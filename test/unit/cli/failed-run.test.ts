@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { stopFailed } from "../../../cli/runs/failed-run.ts";
+import { stopFailed } from "../../../cli/stages/load/failed-run.ts";
 import type { RunStatus } from "../../../schema/run.ts";
 
 const failed = new Error('Job "run-r" failed');

@@ -1,7 +1,7 @@
 import type { CoreV1Event, V1ContainerState, V1ContainerStateTerminated, V1Pod } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { failingProgramText } from "../../../cli/deployment/failing-program.ts";
-import { listeningProblem } from "../../../cli/deployment/listening.ts";
+import { failingProgramText } from "../../../cli/stages/deploy/failing-program.ts";
+import { listeningProblem } from "../../../cli/stages/deploy/listening.ts";
 
 const image = "registry.test/node:1";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { followRun } from "../../../cli/runs/follow.ts";
+import { followRun } from "../../../cli/stages/load/follow.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import type { RunStatus } from "../../../schema/run.ts";
 

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { ExperimentStack } from "../../../cli/stack/stack.ts";
+import { ExperimentStack } from "../../../cli/pulumi/stack.ts";
 import { fakeHome } from "../../support/fake-pulumi.ts";
 import { writeProgram } from "../toolchain/support.ts";
 

@@ -4,9 +4,9 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { judgeNetwork, type NetworkFacts } from "../../../cli/cluster/leftovers.ts";
-import { stackRecords } from "../../../cli/stack/known-namespaces.ts";
+import { stackRecords } from "../../../cli/pulumi/known-namespaces.ts";
 
-/** Decisions of `orrery gc`. test/e2e/mishaps.test.ts has the deletion itself. */
+/** Decisions of `orrery gc`. test/e2e/error-recovery.test.ts has the deletion itself. */
 const now = new Date("2026-12-24T12:00:00Z");
 const at = (time: string) => new Date(`2026-12-24T${time}Z`);
 const idle = { newest: undefined, underWay: false };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { collectMetrics } from "../../../cli/runs/metrics.ts";
-import { inputOf, type Query, queryRange } from "../../../cli/runs/prometheus.ts";
+import { collectMetrics } from "../../../cli/stages/collect/metrics.ts";
+import { inputOf, type Query, queryRange } from "../../../cli/stages/collect/prometheus.ts";
 import { traitsOf } from "../../../schema/promql.ts";
 import { loadExample } from "../../support/experiments.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Ask, observedFiles } from "../../../cli/runs/observed.ts";
+import { type Ask, observedFiles } from "../../../cli/stages/collect/observed.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { metricsFileSchema, tracesFileSchema } from "../../../schema/observed.ts";
 import { loadExample } from "../../support/experiments.ts";

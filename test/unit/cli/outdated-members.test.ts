@@ -1,6 +1,6 @@
 import type { V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { replaceOutdated } from "../../../cli/deployment/outdated-members.ts";
+import { replaceOutdated } from "../../../cli/stages/deploy/outdated-members.ts";
 
 const image = "registry.test/kv:1";
 

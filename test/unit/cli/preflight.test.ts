@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { KubeConfig } from "@kubernetes/client-node";
 import { expect, onTestFinished, test } from "vitest";
-import { secretChecks } from "../../../cli/deployment/preflight.ts";
+import { secretChecks } from "../../../cli/stages/check/preflight.ts";
 import { systems } from "../../../schema/systems/index.ts";
 import { loadExample } from "../../support/experiments.ts";
 

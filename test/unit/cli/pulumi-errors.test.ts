@@ -1,9 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runPulumi } from "../../../cli/stack/pulumi-command.ts";
-import { explain } from "../../../cli/stack/pulumi-errors.ts";
-import { ExperimentStack } from "../../../cli/stack/stack.ts";
+import { runPulumi } from "../../../cli/pulumi/pulumi-command.ts";
+import { explain } from "../../../cli/pulumi/pulumi-errors.ts";
+import { ExperimentStack } from "../../../cli/pulumi/stack.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
 import { fakeHome } from "../../support/fake-pulumi.ts";

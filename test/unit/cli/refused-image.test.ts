@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 import { expect, test, vi } from "vitest";
-import { deploy } from "../../../cli/deployment/deploy.ts";
-import { imagesIn, refusedImageText } from "../../../cli/deployment/refused-image.ts";
+import { deploy } from "../../../cli/stages/deploy/deploy.ts";
+import { imagesIn, refusedImageText } from "../../../cli/stages/deploy/refused-image.ts";
 import { RunFailure } from "../../../schema/errors.ts";
 import { fakeHome } from "../../support/fake-pulumi.ts";
 import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";

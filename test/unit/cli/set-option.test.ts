@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findExperiment } from "../../../cli/stack/find-stack.ts";
+import { findExperiment } from "../../../cli/pulumi/find-stack.ts";
 import { loadVerb, verbs } from "../../../cli/verbs.ts";
 
 const takeExperiments = Object.keys(verbs)

@@ -4,7 +4,7 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { holdersNamedIn, lockHolders, runningHolders } from "../../../cli/stack/stack-locks.ts";
+import { holdersNamedIn, lockHolders, runningHolders } from "../../../cli/pulumi/stack-locks.ts";
 import {
   leavingObjects,
   namespaceIn,
@@ -12,7 +12,7 @@ import {
   outputsIn,
   recoverState,
   withFieldManagers,
-} from "../../../cli/stack/stack-recovery.ts";
+} from "../../../cli/pulumi/stack-recovery.ts";
 
 const refusal = (...holders: readonly [host: string, pid: number][]) =>
   [

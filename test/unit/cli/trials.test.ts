@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { tryRequest } from "../../../cli/runs/trials.ts";
+import { tryRequest } from "../../../cli/stages/check/trials.ts";
 import { loadConnector } from "../../../workloads/core/connector.ts";
 
 test("every member is asked; one that does not lead is no mistake of the experiment, an answer of another form is", async () => {

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { targetName, usualTarget } from "../../../cli/deployment/targets.ts";
+import { defaultTarget, targetName } from "../../../cli/stages/prepare/target.ts";
 
 test.each([
   ["linux", 0, "local"],
@@ -11,7 +11,7 @@ test.each([
   vi.spyOn(process, "getuid").mockReturnValue(user);
   onTestFinished(() => void vi.restoreAllMocks());
   expect(targetName({})).toBe(expected);
-  expect(usualTarget().reason).toContain(expected === "local" ? "embedded cluster" : "kind on your Docker");
+  expect(defaultTarget().reason).toContain(expected === "local" ? "embedded cluster" : "kind on your Docker");
   expect(targetName({ context: "office" })).toBe("context");
   expect(targetName({ target: "minikube", context: "office" })).toBe("minikube");
 });

@@ -7,7 +7,7 @@ import { InputError } from "../../../schema/errors.ts";
 import type { QuorumSection } from "../../../schema/systems/quorum-network.ts";
 import { type RenderedResource, render } from "../../../stacks/render.ts";
 import { sampleGraph, sampleTarget } from "../../../stacks/sample.ts";
-import { needsOf } from "../../../targets/fit/needs.ts";
+import { needsOf } from "../../../targets/preflight/needs.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { objectsOf } from "../../support/graph.ts";
 

@@ -3,9 +3,9 @@ import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { renderStudy } from "../../../analysis/study/page.ts";
 import { studyText } from "../../../analysis/study/words.ts";
-import type { StudyRunner } from "../../../cli/runs/recorded-runs.ts";
-import { StackRuns } from "../../../cli/runs/stack-runs.ts";
-import { carryOutStudy, isComplete, newRecord } from "../../../cli/runs/study.ts";
+import type { StudyRunner } from "../../../cli/studies/recorded-runs.ts";
+import { StackRuns } from "../../../cli/studies/stack-runs.ts";
+import { isComplete, newRecord, runStudy } from "../../../cli/studies/study.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { Interrupted } from "../../../cli/terminal/interrupt.ts";
 import { loadStudy } from "../../../schema/study/load.ts";
@@ -23,7 +23,7 @@ async function carryOut(record: StudyRecord, runner: StudyRunner, now = clock())
     saved = structuredClone(changed);
   };
   const console = { info: () => undefined, warn: () => undefined };
-  await carryOutStudy(study, record, { runner, save, console, now }).catch(() => undefined);
+  await runStudy(study, record, { runner, save, console, now }).catch(() => undefined);
   return saved;
 }
 
@@ -80,7 +80,7 @@ test("a study with repeat and without vary runs the same experiment several time
   const repeated = await loadStudy(file);
   const console = { info: () => undefined, warn: () => undefined };
   const means = { runner: new SimulatedRuns(network), save: async () => undefined, console, now: clock() };
-  const record = await carryOutStudy(repeated, newRecord(repeated, new Date(0)), means);
+  const record = await runStudy(repeated, newRecord(repeated, new Date(0)), means);
   expect(record.runs.map(({ settings }) => settings)).toEqual([{}, {}, {}, {}]);
   expect(isComplete(repeated, record)).toBe(true);
   expect(studyText(record)).toContain("4 runs: 4 passed");

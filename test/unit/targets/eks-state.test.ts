@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
-import { withAccess } from "../../../cli/stack/deployed-place.ts";
+import { withAccess } from "../../../cli/pulumi/deployed-place.ts";
 import { placeOf, withoutProfile } from "../../../eks/place.ts";
 import { eksProgram } from "../../../eks/target.ts";
 import { render } from "../../../stacks/render.ts";

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { loadExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
-import { nameCheck } from "../../../targets/fit/name-check.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
+import { nameCheck } from "../../../targets/preflight/name-check.ts";
 import { type StubCluster, stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
 
 /** The check of an example, with other values, on a cluster that has these objects of other experiments. */

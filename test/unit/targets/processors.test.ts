@@ -2,8 +2,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { processorCheck } from "../../../targets/fit/processors.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
+import { processorCheck } from "../../../targets/preflight/processors.ts";
 import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
 
 const node = (architecture: string, unschedulable = false) => ({

@@ -1,0 +1,135 @@
+import type { KubeConfig } from "@kubernetes/client-node";
+import type { ClusterTarget, TargetConnection, TargetTraits } from "../../../components/cluster-target.ts";
+import { agentNamespaceOf, namespaceOf } from "../../../components/names.ts";
+import type { Plan } from "../../../components/plan.ts";
+import { chaosMeshRole } from "../../../components/workload/chaos-mesh.ts";
+import { agentObjects } from "../../../components/workload/fault-agents.ts";
+import { changesLinks, changesNodes, faultsNeed, hitsByAgent } from "../../../components/workload/run-spec.ts";
+import { mostMembers } from "../../../schema/actions.ts";
+import { EnvironmentError } from "../../../schema/errors.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
+import { versionsOf } from "../../../schema/upgrades.ts";
+import { sampleGraph } from "../../../stacks/sample.ts";
+import { findImages } from "../../../targets/images.ts";
+import { answered, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
+import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
+import { agentCheck, chaosMeshCheck, memberAgentCheck } from "../../../targets/preflight/link-access.ts";
+import { nameCheck } from "../../../targets/preflight/name-check.ts";
+import { needsOf } from "../../../targets/preflight/needs.ts";
+import { processorCheck } from "../../../targets/preflight/processors.ts";
+import { powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
+import { targetTraits } from "../../../targets/registry.ts";
+import type { Check } from "../../../toolchain/doctor.ts";
+import { type ChosenTarget, defaultTarget } from "../prepare/target.ts";
+
+/** Checks that an experiment, a run included, fits into a cluster: compares its requests with what is left. */
+export async function preflightChecks(
+  chosen: ChosenTarget,
+  connection: TargetConnection,
+  { experiment, traits, images: names }: Plan,
+): Promise<Check[]> {
+  const { images, missing } = await findImages(chosen.module, chosen.settings, names);
+  const graph = await sampleGraph(atItsLargest(experiment), { run: "sample", target: { ...traits, images } });
+  const config = kubeConfigOf(connection);
+  const namespace = namespaceOf(experiment.name);
+  const free = await freeCapacityOf(config, [namespace, agentNamespaceOf(namespace)]);
+  const checks = [
+    ...capacityChecks(needsOf(graph), free, whereOptions(chosen)),
+    await nameCheck(config, graph, experiment.name),
+    ...(await secretChecks(config, experiment)),
+    ...(changesLinks(experiment) ? [await linkCheck(traits, config, experiment.name, images)] : []),
+    ...(faultsNeed(experiment, "x86-64") ? [await processorCheck(config)] : []),
+    ...(hitsByAgent(experiment)
+      ? [await memberAgentCheck(config, agentObjects(namespace, images, changesNodes(experiment)))]
+      : []),
+    ...(faultsNeed(experiment, "own-file-system")
+      ? [await powerCheck(config, { namespace, storageClass: traits.storageClass })]
+      : []),
+  ];
+  if (missing === undefined) return checks;
+  return checks.map((check) => (check.name === "images" ? { ...check, found: missing.what, fix: missing.fix } : check));
+}
+
+/** Options that lead another command to the same cluster, each after a space. */
+function whereOptions({ name, settings: { context } }: ChosenTarget): string {
+  if (name === "context") return ` --context ${context}`;
+  return name === defaultTarget().name ? "" : ` --target ${name}`;
+}
+
+/**
+ * Checks that links between pods can be changed in a cluster.
+ *
+ * @param images Names the agents' image; policies may ask for it.
+ */
+async function linkCheck(
+  { networkFaults }: Pick<TargetTraits, "networkFaults">,
+  config: KubeConfig,
+  experiment: string,
+  images: ClusterTarget["images"],
+): Promise<Check> {
+  const namespace = namespaceOf(experiment);
+  return networkFaults === "chaos-mesh"
+    ? await chaosMeshCheck(config, chaosMeshRole(namespace))
+    : await agentCheck(config, agentObjects(namespace, images));
+}
+
+/** Checks whether a cluster could take faults on links, and power failures, for those who have none such at hand. */
+export async function possibleFaultChecks(
+  { name, settings }: ChosenTarget,
+  connection: TargetConnection,
+): Promise<Check[]> {
+  const traits = await targetTraits(name, settings.options);
+  const config = kubeConfigOf(connection);
+  const checks = await Promise.all([
+    linkCheck(traits, config, "doctor", (image) => `orrery.dev/${image}:sample`),
+    powerCheck(config, { namespace: namespaceOf("doctor"), storageClass: traits.storageClass }),
+  ]);
+  return checks.map((check) => (check.status === "fail" ? { ...check, status: "warn" } : check));
+}
+
+/** The experiment with as many members as it ever has in a run. */
+function atItsLargest(experiment: Experiment): Experiment {
+  const { network, actions } = experiment;
+  const { members, resizable } = systemOf(network);
+  const most = mostMembers(members(network), actions);
+  return { ...experiment, network: resizable?.to(network, most) ?? network } as Experiment;
+}
+
+/** Checks that the Secrets a network reads are there and hold what they should. */
+export async function secretChecks(config: KubeConfig, experiment: Experiment): Promise<Check[]> {
+  const all = versionsOf(experiment).flatMap((network) => systemOf(network).secrets?.(network) ?? []);
+  const needed = [...new Map(all.map((one) => [`${one.setting} ${one.path}`, one])).values()];
+  const checks = needed.map(async ({ setting, path, holds, isUsable }): Promise<Check> => {
+    const [namespace = "", name = ""] = path.split("/");
+    const { items } = await answered(config, () =>
+      coreApi(config).listNamespacedSecret({ namespace, fieldSelector: `metadata.name=${name}` }),
+    );
+    const usable = isUsable(items[0]?.data ?? {});
+    return {
+      name: `secret ${path}`,
+      status: usable ? "ok" : "fail",
+      found: items.length === 0 ? "none" : usable ? "a key" : "a first key that is something else",
+      needed: holds,
+      fix: usable ? "" : `Make it, or leave network.${setting} out.`,
+    };
+  });
+  return await Promise.all(checks);
+}
+
+/**
+ * Refuses a deployment that would not fit, before anything is changed.
+ *
+ * @throws EnvironmentError with everything that stands in the way
+ */
+export async function requirePreflight(chosen: ChosenTarget, connection: TargetConnection, plan: Plan): Promise<void> {
+  const checks = await preflightChecks(chosen, connection, plan);
+  const failed = checks.filter((check) => check.status === "fail");
+  if (failed.length === 0) return;
+  const lines = failed.map((check) => `${check.name}: ${check.found}; needed: ${check.needed}. ${check.fix}`);
+  throw new EnvironmentError(
+    `${plan.experiment.name} does not fit into the cluster of context "${connection.context}".`,
+    lines.join("\n  "),
+  );
+}

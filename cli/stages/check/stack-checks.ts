@@ -1,0 +1,43 @@
+import { z } from "zod";
+import type { TargetConnection } from "../../../components/cluster-target.ts";
+import { namespaceOf } from "../../../components/names.ts";
+import { InputError, refusal } from "../../../schema/errors.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { endpointSchema } from "../../../schema/run.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
+import { kubeConfigOf, namespaceUid } from "../../../targets/kube-client.ts";
+import type { ExperimentStack } from "../../pulumi/stack.ts";
+
+/**
+ * Pulumi's Kubernetes plugin may adopt objects whose names are taken, and then deletes them with the stack.
+ *
+ * @throws InputError if this stack does not own the namespace, or another experiment uses the stack name
+ */
+export async function requireFreeNamespace(
+  stack: ExperimentStack,
+  cluster: TargetConnection,
+  name: string,
+): Promise<void> {
+  const namespace = namespaceOf(name);
+  const { namespace: held = namespace } = await stack.outputs();
+  if (held !== namespace) {
+    // `kv` in a context `kind`, and `kv-context` on kind, both have the stack `kv-context-kind`.
+    const rule = `its stack would be ${stack.name}, which has another experiment, in namespace ${held}.`;
+    throw refusal("name", rule, "Give the experiment another `name:`.");
+  }
+  if (!(await stack.isEmpty()) || (await namespaceUid(kubeConfigOf(cluster), namespace)) === undefined) return;
+  const rule = `the cluster has a namespace ${namespace}, which stack ${stack.name} has not made.`;
+  const fix = `Give the experiment another \`name:\`. If nobody needs the other one: \`kubectl delete namespace ${namespace}\`.`;
+  throw refusal("name", rule, fix);
+}
+
+const deployedSchema = z.object({ members: z.array(endpointSchema).default([]) });
+
+/** @throws InputError if the deployed network cannot be updated to match the experiment */
+export async function requireSupportedChange(stack: ExperimentStack, { network }: Experiment): Promise<void> {
+  const { changeProblems } = systemOf(network);
+  if (changeProblems === undefined) return;
+  const { members } = deployedSchema.parse(await stack.outputs());
+  const problems = changeProblems(network, members);
+  if (problems.length > 0) throw new InputError(problems);
+}

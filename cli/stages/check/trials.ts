@@ -1,0 +1,75 @@
+import { fileURLToPath } from "node:url";
+import type { KubeConfig } from "@kubernetes/client-node";
+import { namespaceOf } from "../../../components/names.ts";
+import { packageOf } from "../../../components/system-package.ts";
+import { messageOf } from "../../../schema/errors.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { importModule } from "../../../schema/load.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
+import type { Check } from "../../../toolchain/doctor.ts";
+import { type ConnectorModule, loadConnector, type Trial } from "../../../workloads/core/connector.ts";
+import type { Answer } from "../../../workloads/core/exchange.ts";
+import { askProxied, type ProxiedAnswer, type ProxiedRequest } from "../../cluster/cluster-client.ts";
+import { readyPodsOf } from "../../cluster/pods.ts";
+
+const shownCharacters = 200;
+
+/**
+ * Sends each request that an experiment describes to every ready member of its deployed network once, and shows the answers.
+ * None where it is not deployed, or describes none.
+ */
+export async function tryRequests(config: KubeConfig, { name, network }: Experiment): Promise<Check[]> {
+  const packaged = packageOf(network.system)?.connector;
+  const { trials }: Pick<ConnectorModule, "trials"> =
+    packaged === undefined ? await loadConnector(network.system) : await importModule(fileURLToPath(packaged));
+  if (trials === undefined) return [];
+  const namespace = namespaceOf(name);
+  // Pods of other groups, such as bootnodes, are asked nothing.
+  const members = (await readyPodsOf(config, namespace, network.system)).flatMap(({ metadata }) =>
+    (metadata?.labels?.["orrery.dev/group"] ?? "member") === "member" ? [metadata?.name ?? ""] : [],
+  );
+  const checks: Check[] = [];
+  for (const trial of trials({ ...systemOf(network).client?.(network) })) {
+    const ask = (name: string, request: ProxiedRequest) =>
+      askProxied(config, { namespace, kind: "pods", name, port: trial.port }, request);
+    checks.push(...(await tryRequest(members, trial, ask)));
+  }
+  return checks;
+}
+
+/** Sends a request to one member after the other; members with the same answer are told together. */
+export async function tryRequest(
+  members: readonly string[],
+  trial: Trial,
+  ask: (pod: string, request: ProxiedRequest) => Promise<ProxiedAnswer>,
+): Promise<Check[]> {
+  const { name, request, meaning } = trial;
+  const body = typeof request.body === "function" ? request.body() : request.body;
+  const asked = `${request.method} ${request.path}${body === undefined ? "" : ` ${body}`}`;
+  const answers = new Map<string, { readonly answer: Answer; readonly pods: string[] }>();
+  for (const pod of members) {
+    const { status, body: answered } = await ask(pod, { ...request, body: body?.toString() });
+    const answer: Answer = { kind: "answer", status, body: answered.toString() };
+    const known = answers.get(`${status} ${answer.body}`);
+    if (known === undefined) answers.set(`${status} ${answer.body}`, { answer, pods: [pod] });
+    else known.pods.push(pod);
+  }
+  const judged = [...answers.values()].map(({ answer, pods }) => {
+    const text = answer.body.length > shownCharacters ? `${answer.body.slice(0, shownCharacters)}…` : answer.body;
+    const found = `${pods.join(" and ")} ${pods.length === 1 ? "answers" : "answer"} ${asked} with ${`${answer.status} ${text}`.trimEnd()}`;
+    try {
+      return { found: `${found}: ${meaning(answer)}`, problem: undefined, isElsewhere: false };
+    } catch (error) {
+      return { found, problem: messageOf(error), isElsewhere: (request.bearing?.(answer) ?? "final") !== "final" };
+    }
+  });
+  const isServed = judged.some(({ problem }) => problem === undefined);
+  const check = { name: `request ${name}`, needed: "an answer as the experiment describes it" };
+  const remedy = `Mend network.${name === "role" ? "" : "operations."}${name}.`;
+  return judged.map(({ found, problem, isElsewhere }): Check => {
+    if (problem === undefined) return { ...check, status: "ok", found, fix: "" };
+    return isServed && isElsewhere
+      ? { ...check, status: "ok", found: `${found}: drivers then ask another member`, fix: "" }
+      : { ...check, status: "fail", found, fix: `${problem}. ${remedy}` };
+  });
+}

@@ -1,0 +1,30 @@
+import { join } from "node:path";
+import { namespaceOf } from "../../../components/names.ts";
+import type { RunStatus } from "../../../schema/run.ts";
+import { kubeConfigOf } from "../../../targets/kube-client.ts";
+import { askAgain } from "../../cluster/cluster-client.ts";
+import type { ConductorClient } from "../load/conductor-client.ts";
+import { type RunRequest, retryOptions } from "../request.ts";
+import { describeEnvironment } from "./environment.ts";
+import { askThrough, observedFiles } from "./observed.ts";
+
+/** Downloads the results, metrics and traces of a completed run, and returns the run folder. */
+export async function collect(request: RunRequest, conductor: ConductorClient, completed: RunStatus): Promise<string> {
+  const { loaded, run, console } = request;
+  const kubeconfig = kubeConfigOf(request.target.connection);
+  const namespace = namespaceOf(loaded.experiment.name);
+  const folder = join(request.results, loaded.experiment.name, run);
+  const retry = retryOptions(request);
+  const environment = await askAgain(() => describeEnvironment(kubeconfig, namespace, request.target), retry);
+  // A run can be collected long after its end.
+  const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
+  const observed = await observedFiles(
+    askThrough(kubeconfig, namespace),
+    loaded.experiment,
+    { run, window: { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs } },
+    console.warn,
+  );
+  const described = { "environment.json": `${JSON.stringify(environment, null, 2)}\n` };
+  await conductor.collect(folder, { "experiment.yaml": loaded.source, ...described, ...observed }, retry);
+  return folder;
+}

@@ -1,0 +1,118 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { membersRead, usageSeries } from "../../../components/observability/queries.ts";
+import { messageOf } from "../../../schema/errors.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { expressionsOf } from "../../../schema/observe.ts";
+import {
+  type Evaluation,
+  evaluationMs,
+  type MetricsFile,
+  metricsFileSchema,
+  metricsVersion,
+  scrapeTimeoutMs,
+} from "../../../schema/observed.ts";
+import { traitsOf } from "../../../schema/promql.ts";
+import type { Stretch } from "../../../schema/schedule.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
+import { type Grid, inputOf, type Query, queryRange, sampleTimes } from "./prometheus.ts";
+
+/** A run as Prometheus and Jaeger know it. */
+export interface ObservedRun {
+  readonly run: string;
+  /** From its start until its last driver was done, in ms since 1970 on the cluster's clock. */
+  readonly window: Stretch;
+}
+
+/** Objectives are evaluated every second, so that window edges are exact; in longer runs twice for each scrape. */
+const fineStepLimitMs = 3_600_000;
+
+/**
+ * Reads the content of `metrics.json` from Prometheus. A query that fails causes a warning and does not affect the others.
+ *
+ * @param pollMs The pause between two checks for the last scrapes
+ * @throws if every query fails
+ */
+export async function collectMetrics(
+  query: Query,
+  experiment: Pick<Experiment, "observe" | "network" | "objectives" | "faults">,
+  { run, window }: ObservedRun,
+  warn: (text: string) => void,
+  pollMs: number,
+): Promise<MetricsFile> {
+  const { network, objectives } = experiment;
+  const judged = [...new Set(objectives.flatMap(({ promql }) => promql ?? []))];
+  const toMs = judged.length === 0 ? window.toMs : await awaitScrapesAfter(query, window.toMs, pollMs);
+  const wanted = [
+    ...[...usageSeries, ...systemOf(network).series, membersRead(network.system)],
+    ...expressionsOf(experiment).map((text) => ({ name: text, query: text, keepsInfinite: true })),
+  ];
+  const grid = { fromMs: window.fromMs, toMs, stepMs: evaluationMs };
+  const answers = await Promise.allSettled(wanted.map((one) => seriesOf(query, one, grid)));
+  const [first] = answers;
+  if (first?.status === "rejected" && answers.every(({ status }) => status === "rejected")) throw first.reason;
+  const series = answers.flatMap((answer, index) => {
+    if (answer.status === "fulfilled") return answer.value;
+    warn(`metrics.json lacks ${wanted[index]?.name}: ${messageOf(answer.reason)}`);
+    return [];
+  });
+  const stepMs = toMs - window.fromMs <= fineStepLimitMs ? 1_000 : evaluationMs / 2;
+  const fine = { ...grid, toMs: toMs + stepMs, stepMs };
+  const evaluations = await Promise.all(judged.map((text) => evaluate(query, text, network.system, fine)));
+  return metricsFileSchema.parse({ schema: metricsVersion, run, stepMs: evaluationMs, series, evaluations });
+}
+
+/**
+ * Waits until every target has been scraped after an instant, or should have been: only those scrapes show what happened
+ * in the last moments before it.
+ *
+ * @returns the time up to which expressions have to be evaluated to include them
+ */
+async function awaitScrapesAfter(query: Query, atMs: number, pollMs: number): Promise<number> {
+  const latestMs = atMs + evaluationMs + scrapeTimeoutMs + 1_000;
+  const isDone = `min(timestamp(up)) > ${atMs / 1000} or vector(time()) > ${latestMs / 1000}`;
+  for (let attempt = 0; attempt < 40; attempt += 1) {
+    const answer = await query(`api/v1/query?${new URLSearchParams({ query: isDone })}`);
+    if ((answer as { data: { result: unknown[] } }).data.result.length > 0) break;
+    await delay(pollMs);
+  }
+  return atMs + evaluationMs;
+}
+
+/** Returns a series for charts and SQL. Each point is moved back from its evaluation time to the latest scrape behind it. */
+async function seriesOf(
+  query: Query,
+  { name, query: text, keepsInfinite }: { name: string; query: string; keepsInfinite?: boolean },
+  grid: Grid,
+): Promise<MetricsFile["series"]> {
+  const result = await queryRange(query, text, grid);
+  if (result.length === 0) return [];
+  const sources = (await Promise.all(traitsOf(text).selectors.map((one) => sampleTimes(query, one, grid)))).flat();
+  const byPod = Map.groupBy(sources, ({ labels }) => labels.pod ?? "");
+  return result.map(({ labels, points }) => {
+    const scrapedAt = new Map<number, number>();
+    for (const [atMs, seconds] of ((labels.pod && byPod.get(labels.pod)) || sources).flatMap((one) => one.points)) {
+      const scrapeMs = Math.round(Number(seconds) * 1000);
+      if (scrapeMs > (scrapedAt.get(atMs) ?? 0)) scrapedAt.set(atMs, scrapeMs);
+    }
+    const placed: MetricsFile["series"][number]["points"] = [];
+    for (const [atMs, value] of points) {
+      const scrapeMs = scrapedAt.get(atMs) ?? atMs;
+      // Without a new scrape, the value is an old one that the look-back of Prometheus repeats.
+      const isNew = scrapeMs > (placed.at(-1)?.[0] ?? grid.fromMs - 1);
+      if (isNew && value !== "NaN" && (keepsInfinite || typeof value === "number")) placed.push([scrapeMs, value]);
+    }
+    return { name, labels, points: placed };
+  });
+}
+
+/** A failure is recorded instead of thrown, so that the verdict can name it. */
+async function evaluate(query: Query, expression: string, system: string, grid: Grid): Promise<Evaluation> {
+  const { stepMs } = grid;
+  try {
+    const series = await queryRange(query, expression, grid);
+    const inputs = await Promise.all(traitsOf(expression).selectors.map((one) => inputOf(query, one, system, grid)));
+    return { expression, stepMs, series, inputs };
+  } catch (error) {
+    return { expression, stepMs, series: [], inputs: [], problem: messageOf(error) };
+  }
+}

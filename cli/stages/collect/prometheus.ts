@@ -1,0 +1,115 @@
+import { z } from "zod";
+import { type Evaluation, memberJobs } from "../../../schema/observed.ts";
+import type { Selector } from "../../../schema/promql.ts";
+import type { Stretch } from "../../../schema/schedule.ts";
+
+/** Sends a GET request to Prometheus and returns the parsed answer. */
+export type Query = (path: string) => Promise<unknown>;
+
+/** The evaluation times of a range query. */
+export interface Grid extends Stretch {
+  readonly stepMs: number;
+}
+
+type Series = Evaluation["series"][number];
+type Input = Evaluation["inputs"][number];
+
+/** Prometheus refuses range queries with more than 11,000 points for a series. */
+const pointsPerQuery = 10_000;
+
+/** Prometheus's answer to a range query; its documentation, "Range vectors". */
+const rangeAnswer = z.object({
+  data: z.object({
+    result: z.array(
+      z.object({
+        metric: z.record(z.string(), z.string()),
+        values: z.array(z.tuple([z.number(), z.string()])).default([]),
+        histograms: z.array(z.tuple([z.number(), z.unknown()])).default([]),
+      }),
+    ),
+  }),
+});
+
+/** Evaluates an expression over a grid of any length. */
+export async function queryRange(query: Query, expression: string, { fromMs, toMs, stepMs }: Grid): Promise<Series[]> {
+  const found = new Map<string, Series>();
+  for (let startMs = fromMs; startMs <= toMs; startMs += pointsPerQuery * stepMs) {
+    const endMs = Math.min(toMs, startMs + (pointsPerQuery - 1) * stepMs);
+    const range = { start: String(startMs / 1000), end: String(endMs / 1000), step: String(stepMs / 1000) };
+    const answer = await query(`api/v1/query_range?${new URLSearchParams({ query: expression, ...range })}`);
+    for (const { metric: labels, values, histograms } of rangeAnswer.parse(answer).data.result) {
+      const key = JSON.stringify(Object.entries(labels).sort());
+      const series = found.get(key) ?? { labels, points: [] };
+      found.set(key, series);
+      for (const [seconds, text] of [...values, ...histograms.map(([at]) => [at, "NaN"] as const)]) {
+        const value = text === "+Inf" || text === "-Inf" || text === "NaN" ? text : Number(text);
+        series.points.push([Math.round(seconds * 1000), value]);
+      }
+    }
+  }
+  return [...found.values()];
+}
+
+/** Converts the points of a `timestamp(...)` query to distinct times in ms, in ascending order. */
+const timesOf = (series: readonly Series[]): number[] =>
+  [...new Set(series.flatMap(({ points }) => points.map(([, seconds]) => Math.round(Number(seconds) * 1000))))].sort(
+    (left, right) => left - right,
+  );
+
+const timesByPod = (series: readonly Series[]): Map<string, number[]> =>
+  new Map([...Map.groupBy(series, ({ labels }) => labels.pod ?? "")].map(([pod, group]) => [pod, timesOf(group)]));
+
+/** Returns the series with the scrape times of a selector, by job and pod. */
+export async function sampleTimes(query: Query, { text, name }: Selector, grid: Grid): Promise<Series[]> {
+  // Without a name a selector can match several metrics, whose labels would collide in timestamp().
+  if (name === undefined) return [];
+  // NaN is not equal to itself, so it does not count as a sample; max() and min() would skip it silently.
+  return await queryRange(query, `max by (job, pod) (timestamp(${text}) and ${text} == ${text})`, grid);
+}
+
+/** Finds out when the samples behind a selector were scraped, and which members could have had some. */
+export async function inputOf(query: Query, selector: Selector, system: string, grid: Grid): Promise<Input> {
+  const jobs = memberJobs(system);
+  const up = `up{${[`job=~"${jobs}"`, ...selector.targetMatchers].join(",")}}`;
+  const [sampled, failed, succeeded] = await Promise.all([
+    sampleTimes(query, selector, grid),
+    queryRange(query, `max by (pod) (timestamp(${up}) and ${up} == 0)`, grid),
+    queryRange(query, `max by (pod) (timestamp(${up}) and ${up} == 1)`, grid),
+  ]);
+  const isMember = ({ labels }: Series) => new RegExp(`^${jobs}$`).test(labels.job ?? "");
+  const [samples, scrapes, failures] = [
+    timesByPod(sampled.filter(isMember)),
+    timesByPod(succeeded),
+    timesByPod(failed),
+  ];
+  const others = timesByPod(sampled.filter((series) => !isMember(series)));
+  const pods = samples.size === 0 && others.size > 0 ? [] : [...new Set([...scrapes.keys(), ...failures.keys()])];
+  const { text, name } = selector;
+  return {
+    selector: text,
+    members: pods.map((pod) => ({
+      pod,
+      scrapes: scrapes.get(pod) ?? [],
+      failures: failures.get(pod) ?? [],
+      samples: samples.get(pod) ?? [],
+    })),
+    others: [...others].map(([pod, times]) => ({ pod, samples: times })),
+    ...(name !== undefined && sampled.length === 0 && (await similarNames(query, name, jobs))),
+  };
+}
+
+async function similarNames(query: Query, name: string, jobs: string): Promise<Pick<Input, "similarNames">> {
+  const answer = await query(`api/v1/label/__name__/values?${new URLSearchParams({ "match[]": `{job=~"${jobs}"}` })}`);
+  const names = z.object({ data: z.array(z.string()) }).parse(answer).data;
+  return names.includes(name) ? {} : { similarNames: names.filter((other) => isSimilar(name, other)).slice(0, 3) };
+}
+
+/** True for names that differ by a prefix, by `_total`, or by at most two adjacent characters. */
+function isSimilar(one: string, other: string): boolean {
+  const [a = "", b = ""] = [one, other].map((name) => name.replace(/_total$/, ""));
+  const shorter = Math.min(a.length, b.length);
+  let [head, tail] = [0, 0];
+  while (head < shorter && a[head] === b[head]) head += 1;
+  while (tail < shorter && a.at(-1 - tail) === b.at(-1 - tail)) tail += 1;
+  return tail === shorter || head + tail >= Math.max(a.length, b.length) - 2;
+}

@@ -1,0 +1,81 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { AppsV1Api } from "@kubernetes/client-node";
+import type { TargetConnection } from "../../../components/cluster-target.ts";
+import { namespaceOf } from "../../../components/names.ts";
+import { RunFailure } from "../../../schema/errors.ts";
+import type { LoadedExperiment } from "../../../schema/load.ts";
+import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { runInPod } from "../../cluster/pod-command.ts";
+import type { ExperimentStack } from "../../pulumi/stack.ts";
+import type { Session } from "../../terminal/session.ts";
+import { deploymentWatch } from "./deployment-watch.ts";
+import { failingProgramText, type ProgramAccess } from "./failing-program.ts";
+import { replaceOutdated } from "./outdated-members.ts";
+import { refusedImageText } from "./refused-image.ts";
+
+const pollMs = 2_000;
+
+/** Inputs of {@link deploy}. */
+export interface Deployment extends Session {
+  readonly stack: Pick<ExperimentStack, "up">;
+  readonly connection: TargetConnection;
+  readonly loaded: LoadedExperiment;
+}
+
+/**
+ * Deploys a stack and says how far its pods are. Pulumi would wait ten minutes for an image that does not exist or a
+ * program that crashes; it is stopped once that is certain, and the next update goes on from there.
+ *
+ * @param started Pods are no longer waited for
+ * @throws RunFailure that names the image, or has the last lines of the program
+ */
+export async function deploy(
+  deployment: Deployment,
+  started: AbortSignal = new AbortController().signal,
+): Promise<void> {
+  const { stack, connection, loaded, signals } = deployment;
+  const images = new Set<string>(); // of what is being deployed, so far
+  const [ended, refusal] = [new AbortController(), new AbortController()];
+  const watching = findFailure(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
+    // A second interrupt would end pulumi before it has written its state.
+    if (failure !== undefined && !signals.command.aborted) refusal.abort(new RunFailure(failure));
+  });
+  const children = AbortSignal.any([signals.children, refusal.signal]);
+  try {
+    await stack.up(connection, loaded, { ...signals, children }, images);
+  } catch (error) {
+    throw refusal.signal.aborted ? refusal.signal.reason : error;
+  } finally {
+    ended.abort();
+    await watching;
+  }
+}
+
+/** Says how far the pods are until told to stop, or until one of the images can never run: then it returns why. */
+async function findFailure(
+  { connection, loaded, console }: Deployment,
+  images: ReadonlySet<string>,
+  stop: AbortSignal,
+): Promise<string | undefined> {
+  const config = kubeConfigOf(connection);
+  const [core, apps] = [coreApi(config), config.makeApiClient(AppsV1Api)];
+  const namespace = namespaceOf(loaded.experiment.name);
+  const access: ProgramAccess = {
+    log: (request) => core.readNamespacedPodLog(request),
+    run: (pod, command) => runInPod(config, { namespace, pod }, command),
+  };
+  const look = deploymentWatch(core, namespace, console, access);
+  const failureNow = async () => {
+    const seen = await look();
+    const pods = await replaceOutdated(core, apps, namespace, seen.pods, seen.warnings);
+    return (
+      refusedImageText(pods, seen.warnings, images) ?? (await failingProgramText(access, { ...seen, pods }, images))
+    );
+  };
+  while (!stop.aborted) {
+    const failure = await failureNow().catch(() => undefined); // pulumi tells of a cluster that does not answer
+    if (failure !== undefined) return failure;
+    await delay(pollMs, undefined, { signal: stop }).catch(() => undefined); // told to stop: the loop ends
+  }
+  return undefined;
+}

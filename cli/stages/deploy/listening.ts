@@ -1,0 +1,28 @@
+import { podShell } from "../../../schema/run.ts";
+
+/** Prints the sockets of all containers of a pod, which share their network. */
+export const listSockets = {
+  container: podShell.container,
+  command: [...podShell.command, "-c", "cat /proc/net/tcp /proc/net/tcp6"],
+};
+
+/** `0A` is the state of a socket that takes connections. */
+const listening = /^ *\d+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) \S+ 0A /gm;
+/** 127.x.x.x and ::1; the kernel prints each four bytes as a number of the machine, lowest byte first. */
+const loopback = /^(.{6}7F|0{24}01000000|0{16}FFFF0000.{6}7F)$/;
+
+/** Tells why nobody is served at a port: where the programs of a pod listen instead. */
+export function listeningProblem(sockets: string, port: number): string {
+  const listeners = [...sockets.matchAll(listening)].map(([, address = "", number = ""]) => {
+    return { port: Number.parseInt(number, 16), isLocal: loopback.test(address) }; // local: only its own pod reaches it
+  });
+  const here = listeners.filter((listener) => listener.port === port);
+  if (here.length > 0 && here.every(({ isLocal }) => isLocal)) {
+    return `It listens on port ${port} of 127.0.0.1 only, which nobody else reaches: have it listen on 0.0.0.0, all addresses.`;
+  }
+  if (here.length > 0) return `It listens on port ${port}: mend \`ready\`, or what the program waits for.`;
+  const others = [...new Set(listeners.map((listener) => listener.port))].toSorted((a, b) => a - b);
+  return others.length === 0
+    ? `It listens on no port: have it listen on ${port}, or mend what it waits for.`
+    : `It listens on ${others.join(" and ")}, not on ${port}: mend \`ports\`, or the port that the program is given.`;
+}

@@ -1,0 +1,67 @@
+import type { CoreV1Event, V1Container, V1Pod } from "@kubernetes/client-node";
+import { podShell } from "../../../schema/run.ts";
+
+/** Answers of registries, in the words of containerd, Docker and CRI-O. Others, such as a timeout, may pass. */
+const finalAnswers =
+  /(: |^)(not found|manifest unknown|name unknown|pull access denied|denied|unauthorized|authentication required|no basic auth credentials|invalid reference format|40[134]\b)/i;
+
+const waitingReasons = ["ErrImagePull", "ImagePullBackOff"];
+
+/**
+ * Finds an image that no waiting will bring: a registry has refused it twice, so the cluster had the time to learn of
+ * new credentials.
+ *
+ * @param events Warnings since the deployment began: earlier ones may be of an image that was pushed meanwhile
+ * @param wanted Images of what is being deployed: pods of an earlier deployment may wait for others
+ * @returns an error text for the deployment that it has ended
+ */
+export function refusedImageText(
+  pods: readonly V1Pod[],
+  events: readonly CoreV1Event[],
+  wanted: ReadonlySet<string>,
+): string | undefined {
+  for (const pod of pods) {
+    const container = waitingContainer(pod);
+    if (!wanted.has(container?.image ?? "")) continue;
+    const refusals = events.filter(
+      ({ reason, message = "", involvedObject: { uid, fieldPath } }) =>
+        reason === "Failed" &&
+        uid === pod.metadata?.uid &&
+        fieldPath?.endsWith(`{${container?.name}}`) === true &&
+        finalAnswers.test(message),
+    );
+    const count = refusals.reduce((sum, event) => sum + (event.series?.count ?? event.count ?? 1), 0);
+    if (container === undefined || count < 2) continue;
+    const answer = (refusals.at(-1)?.message ?? "")
+      .replace(/^Failed to pull image ".*?": /, "")
+      .replace(/^rpc error: code = \w+ desc = /, "");
+    const what = `${pod.metadata?.name} cannot start, because the cluster cannot pull the image ${container.image}`;
+    return `${what}: ${answer}\n  ${imageRemedy(container.name)}. Then run the command again.`;
+  }
+  return undefined;
+}
+
+/** The first container of a pod that waits for its image. */
+export function waitingContainer({ spec, status }: V1Pod): V1Container | undefined {
+  const states = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const waiting = states.find(({ state }) => waitingReasons.includes(state?.waiting?.reason ?? ""));
+  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].find(({ name }) => name === waiting?.name);
+}
+
+/** Tells how a container gets an image that the cluster can pull. */
+export function imageRemedy(container: string): string {
+  const name = container === podShell.container ? "shell" : "<name>";
+  return (
+    `Bring it to a registry that the cluster reaches, with \`npx orrery images push <registry> ${name}\`, and name ` +
+    `what that prints: --image ${name}=<reference>`
+  );
+}
+
+/** All images that a resource's containers name. */
+export function* imagesIn(inputs: unknown): Generator<string> {
+  if (typeof inputs !== "object" || inputs === null) return;
+  for (const [key, value] of Object.entries(inputs)) {
+    if (key === "image" && typeof value === "string") yield value;
+    else yield* imagesIn(value);
+  }
+}

@@ -1,0 +1,38 @@
+import { relative } from "node:path";
+import type { NamedOverlay } from "../../../analysis/report/figures.ts";
+import { writeReports } from "../../../analysis/report/files.ts";
+import { renderSummary } from "../../../analysis/report/terminal.ts";
+import { analyse } from "../../../analysis/summary.ts";
+import type { Summary } from "../../../schema/summary.ts";
+import type { Console } from "../../terminal/console.ts";
+
+export type RunOutcome = Awaited<ReturnType<typeof judge>>;
+
+/**
+ * Analyses a run folder and writes its reports, and its summary where it has none.
+ *
+ * @returns besides the summary today's judgement, `anew`: another one only where an earlier verdict stands
+ */
+export async function judge(folder: string, overlay: NamedOverlay | null = null) {
+  const analysis = await analyse(folder);
+  const { summary, anew } = analysis;
+  return { summary, anew, analysis, folder, reports: await writeReports(folder, analysis, overlay) };
+}
+
+/** Prints a run's verdict and where its report is. */
+export function announce(outcome: RunOutcome, console: Console): void {
+  const { summary, anew, reports } = outcome;
+  if (anew !== summary) console.warn(otherJudgement(summary, anew));
+  const text = renderSummary(summary, {
+    color: process.stdout.isTTY === true && process.stdout.hasColors(), // NO_COLOR is heeded
+    width: process.stdout.columns ?? 100,
+    report: relative(process.cwd(), reports.html),
+  });
+  console.result(text.trimEnd(), summary);
+}
+
+function otherJudgement({ verdict }: Summary, anew: Summary): string {
+  const [reason] = [...anew.reasons.map(({ text }) => text), ...anew.objectives.flatMap(({ reason }) => reason ?? [])];
+  const why = reason === undefined ? "" : `: ${reason.replace(/\.$/, "")}`;
+  return `the verdict of this run, ${verdict}, stands, though today it would be ${anew.verdict}${why}. Delete its summary.json to have it judged anew.`;
+}

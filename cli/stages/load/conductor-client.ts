@@ -1,0 +1,150 @@
+import { createHash, randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
+import { mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { KubeConfig } from "@kubernetes/client-node";
+import type { z } from "zod";
+import { checksumFile, checksumText } from "../../../analysis/results/checksums.ts";
+import { uncollectedSuffix } from "../../../analysis/results/run-folders.ts";
+import type { TargetConnection } from "../../../components/cluster-target.ts";
+import { conductorKey } from "../../../components/kubernetes/identity.ts";
+import { namespaceOf } from "../../../components/names.ts";
+import { runToken } from "../../../schema/derived-keys.ts";
+import { RunFailure } from "../../../schema/errors.ts";
+import {
+  fileListSchema,
+  type RunSpec,
+  type RunStatus,
+  runSpecSchema,
+  runStatusSchema,
+  runTokenHeader,
+} from "../../../schema/run.ts";
+import { kubeConfigOf } from "../../../targets/kube-client.ts";
+import {
+  type AskAgainOptions,
+  askAgain,
+  askProxied,
+  conductorIn,
+  type ProxiedAnswer,
+  type ProxiedPort,
+  ServiceUnreachable,
+} from "../../cluster/cluster-client.ts";
+
+/** The conductor of a run, reached as an experiment's stack says. */
+export function conductorOf(
+  connection: TargetConnection,
+  experiment: string,
+  run: string,
+  rootSecret: string,
+): ConductorClient {
+  const token = runToken(conductorKey(rootSecret), run);
+  return new ConductorClient(kubeConfigOf(connection), conductorIn(namespaceOf(experiment)), { id: run, token });
+}
+
+/** The conductor as the command line sees it. */
+export class ConductorClient {
+  readonly #run: string;
+  readonly #ask: (path: string, method?: string) => Promise<ProxiedAnswer>;
+
+  constructor(config: KubeConfig, place: ProxiedPort, { id, token }: { readonly id: string; readonly token: string }) {
+    const headers = { [runTokenHeader]: token };
+    this.#run = id;
+    this.#ask = (path, method = "GET") =>
+      askProxied(config, place, { method, path: `/v1/runs/${id}/${path}`, headers });
+  }
+
+  /**
+   * State of the run, or undefined where there is no such run, or no conductor.
+   *
+   * @throws ServiceUnreachable while the conductor does not answer: it may have the run
+   */
+  async status(): Promise<RunStatus | undefined> {
+    const body = await this.#find("status");
+    return body && parse(runStatusSchema, body, "status");
+  }
+
+  /** Ends the run's faults at once: nobody waits for its results any more. */
+  async stop(): Promise<void> {
+    await this.#ask("stop", "POST");
+  }
+
+  /** Specification of the run; call it once there is a status. */
+  async spec(): Promise<RunSpec> {
+    return parse(runSpecSchema, await this.#get("files/spec.json"), "spec.json");
+  }
+
+  /**
+   * Fetches every file of the run into a folder, which appears whole or not at all. While the conductor does not answer
+   * it is asked again: it keeps the files. The note that leads to the run goes once the folder is there.
+   *
+   * @throws RunFailure when a file cannot be had or does not match its checksum
+   */
+  async collect(folder: string, extra: Readonly<Record<string, string>>, patience: AskAgainOptions): Promise<void> {
+    const noteFolder = `${folder}${uncollectedSuffix}`;
+    const parts = join(noteFolder, randomUUID());
+    try {
+      await mkdir(parts, { recursive: true });
+      await this.#fetchInto(parts, patience);
+      for (const [path, text] of Object.entries(extra)) {
+        await writeInto(parts, path, Buffer.from(text));
+      }
+      await rename(parts, folder);
+    } catch (error) {
+      await rm(parts, { recursive: true, force: true });
+      if (!existsSync(folder)) throw error; // else another command was faster
+    }
+    await rm(noteFolder, { recursive: true, force: true });
+  }
+
+  async #fetchInto(folder: string, patience: AskAgainOptions): Promise<void> {
+    const get = (path: string) => askAgain(() => this.#get(path), patience);
+    const list = parse(fileListSchema, await get("files"), "file list");
+    for (const file of list.files) {
+      const body = await get(`files/${file.path}`);
+      const digest = createHash("sha256").update(body).digest("hex");
+      if (digest !== file.sha256) {
+        throw new RunFailure(
+          `run ${this.#run}: ${file.path} arrived damaged (sha256 ${digest}, expected ${file.sha256})`,
+        );
+      }
+      await writeInto(folder, file.path, body);
+    }
+    await writeInto(folder, checksumFile, Buffer.from(checksumText(list.files)));
+  }
+
+  async #get(path: string): Promise<Buffer> {
+    const body = await this.#find(path);
+    if (body !== undefined) return body;
+    throw new RunFailure(`run ${this.#run}: the conductor does not have ${path}`);
+  }
+
+  /** The answer for a path; undefined where there is nothing. */
+  async #find(path: string): Promise<Buffer | undefined> {
+    const { status, body } = await this.#ask(path);
+    if (status === 404) return undefined;
+    if (status !== 200) {
+      const Failure = status >= 500 ? ServiceUnreachable : RunFailure;
+      throw new Failure(
+        `run ${this.#run}: the conductor answered ${status} for ${path}: ${body.toString().slice(0, 300)}`,
+      );
+    }
+    return body;
+  }
+}
+
+async function writeInto(folder: string, path: string, body: Buffer): Promise<void> {
+  if (path.split("/").some((part) => part === "" || part === "..")) {
+    throw new RunFailure(`the conductor named a file outside the run: ${path}`);
+  }
+  const target = join(folder, path);
+  await mkdir(dirname(target), { recursive: true });
+  await writeFile(target, body, { flush: true });
+}
+
+function parse<Schema extends z.ZodType>(schema: Schema, body: Buffer, what: string): z.output<Schema> {
+  const result = schema.safeParse(JSON.parse(body.toString()));
+  if (!result.success) {
+    throw new RunFailure(`the conductor's ${what} is not as agreed: ${result.error.message}`);
+  }
+  return result.data;
+}

@@ -1,0 +1,97 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { conductorName, namespaceOf } from "../../../components/names.ts";
+import { runDeadlineSeconds } from "../../../components/workload/run-spec.ts";
+import { RunFailure } from "../../../schema/errors.ts";
+import type { RunStatus } from "../../../schema/run.ts";
+import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { askAgain } from "../../cluster/cluster-client.ts";
+import { notedConductor, type RunJournal } from "../../journal/journal.ts";
+import { forgetUncollected } from "../../journal/uncollected.ts";
+import { type RunRequest, retryOptions, warnWhereResultsAre } from "../request.ts";
+import { type ConductorClient, conductorOf } from "./conductor-client.ts";
+import { driverError } from "./driver-error.ts";
+import { mayHaveResults, stopFailed } from "./failed-run.ts";
+import { followRun } from "./follow.ts";
+
+/** @throws RunFailure if the stack has no root secret, from which the run's token is derived */
+export const conductorFor = async ({ stack, target, loaded, run }: RunRequest): Promise<ConductorClient> =>
+  conductorOf(target.connection, loaded.experiment.name, run, await stack.rootSecret());
+
+interface ActiveRun {
+  readonly conductor: ConductorClient;
+  readonly journal: RunJournal;
+  /** Settles when `pulumi up` exits. */
+  readonly deployed: Promise<void>;
+  /** `superviseLoad` aborts this controller when the load starts. */
+  readonly loadStarted: AbortController;
+}
+
+/**
+ * Shows progress until the load ends, and stops the load on an interrupt or a failure.
+ *
+ * @returns the final status, and the error if the run failed but has results to judge
+ */
+export async function superviseLoad(request: RunRequest, { conductor, journal, deployed, loadStarted }: ActiveRun) {
+  const { console, signals } = request;
+  const over = new AbortController();
+  const stopLoad = () => void conductor.stop().catch(() => undefined); // without a conductor there are no faults
+  signals.command.addEventListener("abort", stopLoad, { once: true });
+  try {
+    const completed = await Promise.race([
+      followRun(notedConductor(conductor, journal), console, () => loadStarted.abort(), over.signal),
+      deployed.then(() => untilComplete(request, conductor)),
+    ]);
+    signals.command.throwIfAborted(); // an interrupted run also reports "complete"
+    return { completed, failure: undefined };
+  } catch (failure) {
+    await deployed.catch(() => undefined); // lets Pulumi write its state first
+    return { completed: await endFailed(failure, request, conductor, loadStarted.signal.aborted), failure };
+  } finally {
+    over.abort();
+    signals.command.removeEventListener("abort", stopLoad);
+    console.settle();
+  }
+}
+
+/**
+ * Stops a failed run.
+ *
+ * @returns the final status if some drivers uploaded results that can be judged
+ * @throws the error, with its cause from a driver's log or from the conductor
+ */
+async function endFailed(
+  error: unknown,
+  request: RunRequest,
+  conductor: ConductorClient,
+  hasStarted: boolean,
+): Promise<RunStatus> {
+  const { loaded, target, run, results } = request;
+  const cluster = coreApi(kubeConfigOf(target.connection));
+  const why = await driverError(cluster, namespaceOf(loaded.experiment.name), run).catch(() => undefined);
+  try {
+    return await stopFailed(why === undefined ? error : new RunFailure(why, { cause: error }), request, conductor);
+  } catch (failure) {
+    if (!(await mayHaveResults(conductor))) await forgetUncollected(results, loaded, run);
+    else if (hasStarted) warnWhereResultsAre(request);
+    throw failure;
+  }
+}
+
+/** Waits for the run to end and returns its final status. */
+export async function untilComplete(request: RunRequest, conductor: ConductorClient): Promise<RunStatus> {
+  const deadline = Date.now() + runDeadlineSeconds(request.loaded.experiment) * 1000;
+  while (Date.now() < deadline) {
+    request.signals.command.throwIfAborted();
+    const status = await askAgain(() => conductor.status(), retryOptions(request));
+    if (status?.state === "complete") {
+      return status;
+    }
+    if (status?.problem !== undefined) {
+      throw new RunFailure(`run ${request.run}: ${status.problem}`);
+    }
+    await delay(250);
+  }
+  throw new RunFailure(
+    `run ${request.run} did not end in time; \`kubectl logs deployment/${conductorName}\` says more`,
+  );
+}

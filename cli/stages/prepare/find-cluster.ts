@@ -1,0 +1,35 @@
+import { EnvironmentError } from "../../../schema/errors.ts";
+import type { LoadedExperiment } from "../../../schema/load.ts";
+import { stackName, withStoredOptions } from "../../pulumi/find-stack.ts";
+import { requireWritableProject } from "../../pulumi/project.ts";
+import { storedSettings } from "../../pulumi/stack-file.ts";
+import type { CommonOptions, Session } from "../../terminal/session.ts";
+import { type ChosenTarget, chooseTarget, defaultTarget } from "./target.ts";
+
+/** Selects the target and the stack name, and finds the target's cluster if it is running. Starts nothing. */
+export async function findCluster(loaded: LoadedExperiment, given: CommonOptions, console: Session["console"]) {
+  const options = await withStoredOptions(loaded.experiment.name, given);
+  const chosen = await chooseTarget(options);
+  const name = stackName(loaded.experiment.name, options);
+  if ((await storedSettings(name)).target === undefined) await requireWritableProject();
+  if (options.target === undefined && options.context === undefined) {
+    console.info(`deploys to ${defaultTarget().reason}; --target or --context name another place`);
+  }
+  const running = await chosen.module.find(chosen.settings).catch(async (error: unknown) => {
+    await requireMachine(chosen); // reports all missing prerequisites, not only the first
+    throw error;
+  });
+  if (running === undefined) await requireMachine(chosen);
+  return { chosen, name, running };
+}
+
+/** @throws EnvironmentError that lists every prerequisite for a cluster that this machine lacks, like `orrery doctor` */
+async function requireMachine({ name, module, settings }: ChosenTarget): Promise<void> {
+  if (!module.takesImages) return; // its cluster is elsewhere
+  const failed = (await module.preflight(settings)).filter(({ status }) => status === "fail");
+  if (failed.length === 0) return;
+  throw new EnvironmentError(
+    `This machine cannot deploy to the target ${name}: ${failed.map((check) => `${check.name}: ${check.found}`).join("; ")}.`,
+    [...new Set(failed.map(({ fix }) => fix))].join("\n  "),
+  );
+}

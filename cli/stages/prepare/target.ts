@@ -1,0 +1,80 @@
+import type { Plan } from "../../../components/plan.ts";
+import { InputError, refusal } from "../../../schema/errors.ts";
+import type { TargetSettings } from "../../../targets/module.ts";
+import { settingsProblems } from "../../../targets/options.ts";
+import { isTargetName, type TargetName, targetModule, targetNames } from "../../../targets/registry.ts";
+import { OrreryHome } from "../../../toolchain/home.ts";
+import { type PulumiEnvironment, pulumiEnvironment } from "../../../toolchain/pulumi.ts";
+import { pulumiTools, resolveTools } from "../../../toolchain/toolchain.ts";
+import type { StackConfig } from "../../pulumi/stack-file.ts";
+import { type CommonOptions, type Session, workOptions } from "../../terminal/session.ts";
+
+export type ChosenTarget = Awaited<ReturnType<typeof chooseTarget>>;
+export type PreparedTarget = Awaited<ReturnType<typeof startClusterAndBuildImages>>;
+
+/** The target of commands that name none: what works for this user on this machine, and why it is that one. */
+export function defaultTarget(): { readonly name: TargetName; readonly reason: string } {
+  if (process.platform === "linux" && process.getuid?.() === 0) {
+    return { name: "local", reason: "the embedded cluster, since this is Linux and you are root" };
+  }
+  return { name: "kind", reason: "kind on your Docker, since the embedded cluster needs Linux and root" };
+}
+
+/** Name of the chosen target: `--context` means an existing context, else {@link defaultTarget}. */
+export function targetName(options: CommonOptions): TargetName {
+  const name = options.target ?? (options.context === undefined ? defaultTarget().name : "context");
+  if (!isTargetName(name)) {
+    throw refusal("--target", `there is no target "${name}".`, `Use one of ${targetNames.join(", ")}.`);
+  }
+  return name;
+}
+
+/**
+ * The target of the command line with its settings.
+ *
+ * @param needsCluster False for commands that can do without one, and so without the settings it is found by
+ * @throws InputError with everything that is wrong with them
+ */
+export async function chooseTarget(options: CommonOptions, needsCluster = true) {
+  const name = targetName(options);
+  const module = await targetModule(name);
+  const settings = module.complete({
+    ...(options.context === undefined ? {} : { context: options.context }),
+    images: options.image ?? {},
+    options: options.targetOption ?? {},
+  });
+  const missing = needsCluster ? (module.missing?.(settings) ?? []) : [];
+  const problems = [...settingsProblems(name, module, settings), ...missing];
+  if (problems.length > 0) throw new InputError(problems);
+  return { name, module, settings, config: configOf(name, settings) };
+}
+
+/** Images and options stay as they are in the stack's configuration when the command line names none. */
+function configOf(target: TargetName, { context, images, options }: TargetSettings): StackConfig {
+  return {
+    target,
+    context,
+    ...(Object.keys(images).length > 0 ? { images: JSON.stringify(images) } : {}),
+    ...(Object.keys(options).length > 0 ? { options: JSON.stringify(options) } : {}),
+  };
+}
+
+/** Brings up whatever a plan needs so that `pulumi up` can start: tools, cluster, images. */
+export async function startClusterAndBuildImages(
+  { module, settings, config }: ChosenTarget,
+  plan: Plan,
+  session: Session,
+) {
+  const ready = await module.prepare(settings, plan, workOptions(session));
+  return { ...ready, pulumi: await preparePulumi(session), config };
+}
+
+/** Finds or makes pulumi, without touching any cluster. */
+export async function preparePulumi(session: Session): Promise<PulumiEnvironment> {
+  const options = workOptions(session);
+  const home = OrreryHome.fromEnvironment();
+  await home.prepare();
+  await home.ensurePassphrase();
+  const tools = await resolveTools(home, pulumiTools, options);
+  return await pulumiEnvironment(home, tools, options);
+}

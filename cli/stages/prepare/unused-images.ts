@@ -1,0 +1,32 @@
+import { hasPages, imagesOf } from "../../../components/images.ts";
+import { images, pulledImages } from "../../../images/table.ts";
+import { InputError, type Problem } from "../../../schema/errors.ts";
+import { formerName } from "../../../schema/folder-image.ts";
+import type { LoadedExperiment } from "../../../schema/load.ts";
+
+/**
+ * Warnings about images that are named for an experiment and that it does not run.
+ *
+ * @param named Their references by name
+ * @throws InputError for a name that no image has: another one would run in its place
+ */
+export function unusedImages(
+  named: Readonly<Record<string, string>>,
+  { experiment }: Pick<LoadedExperiment, "experiment">,
+): Problem[] {
+  const used = new Set([true, false].flatMap((pulls) => imagesOf(experiment, pulls)));
+  if (hasPages(experiment)) used.add("ingress");
+  const former = new Set([...used].map(formerName));
+  const idle = Object.keys(named).filter((name) => !used.has(name) && !former.has(name));
+  const known = [...Object.keys(images), ...Object.keys(pulledImages), ...used];
+  const unknown = idle.filter((name) => !known.includes(name));
+  const fix = `${experiment.name} runs ${[...used].join(", ")}.`;
+  if (unknown.length > 0) {
+    throw new InputError(unknown.map((name) => ({ path: "--image", rule: `there is no image "${name}".`, fix })));
+  }
+  return idle.map((name) => ({
+    path: "--image",
+    rule: `${experiment.name} does not run ${name}, so it changes nothing.`,
+    fix,
+  }));
+}

@@ -1,0 +1,49 @@
+import { existsSync } from "node:fs";
+import { join, relative } from "node:path";
+import type { LoadedExperiment } from "../../schema/load.ts";
+import type { AskAgainOptions } from "../cluster/cluster-client.ts";
+import type { RunJournal } from "../journal/journal.ts";
+import type { ExperimentStack } from "../pulumi/stack.ts";
+import type { Session } from "../terminal/session.ts";
+import type { PreparedTarget } from "./prepare/target.ts";
+
+/** A stack that is ready for `pulumi up`. */
+export interface ReadyStack {
+  readonly stack: ExperimentStack;
+  readonly target: PreparedTarget;
+  /** The network was deployed before this command. */
+  readonly wasDeployed: boolean;
+}
+
+/** Inputs of one run. */
+export interface RunRequest extends Session, Omit<ReadyStack, "wasDeployed"> {
+  readonly loaded: LoadedExperiment;
+  readonly run: string;
+  /** Results folder. */
+  readonly results: string;
+  /** The run's journal, if the caller has already opened it. */
+  readonly journal?: RunJournal;
+}
+
+/** A run id that sorts by time: `20261121-101500`, UTC. */
+export function newRunId(now: Date): string {
+  return now.toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-");
+}
+
+/** Requests after the load are retried, so that one failure does not lose the results. */
+export const retryOptions = ({ signals, console }: RunRequest): AskAgainOptions => ({
+  signal: signals.command,
+  warn: console.warn,
+});
+
+/** Prints how to recover the results after the command has failed. */
+export function warnWhereResultsAre({ results, loaded, run, console }: RunRequest): void {
+  const id = `${loaded.experiment.name}/${run}`;
+  const folder = relative(process.cwd(), results);
+  const argument = folder === "results" ? id : `${id} --results ${folder}`;
+  console.warn(
+    existsSync(join(results, id))
+      ? `the results of run ${run} are in ${join(folder, id)}; \`orrery report ${argument}\` judges them`
+      : `the results of run ${run} are still in the cluster; \`orrery collect ${argument}\` fetches and judges them`,
+  );
+}

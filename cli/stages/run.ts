@@ -1,0 +1,185 @@
+/**
+ * The stages of a run, in order: prepare, plan, check, deploy, load, collect, judge, clean up. Each stage has a folder here.
+ * `orrery up` and studies reuse the first three (`setUp`); studies then repeat the next four (`executeRun`) on one stack.
+ */
+import { resolve } from "node:path";
+import type { TargetConnection } from "../../components/cluster-target.ts";
+import { namespaceOf } from "../../components/names.ts";
+import { EnvironmentError, exitCodes, messageOf, RunFailure } from "../../schema/errors.ts";
+import type { LoadedExperiment } from "../../schema/load.ts";
+import type { RunStatus } from "../../schema/run.ts";
+import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
+import { fileError, requireWritable } from "../../toolchain/file-errors.ts";
+import { askAgain } from "../cluster/cluster-client.ts";
+import { beginJournal } from "../journal/journal.ts";
+import { notePods } from "../journal/note-pods.ts";
+import { forgetUncollected } from "../journal/uncollected.ts";
+import { requireWritableProject } from "../pulumi/project.ts";
+import { ExperimentStack } from "../pulumi/stack.ts";
+import type { DeploymentOptions, Session } from "../terminal/session.ts";
+import { pageOfRun } from "../ui/page-of-run.ts";
+import { requirePreflight } from "./check/preflight.ts";
+import { requireFreeNamespace, requireSupportedChange } from "./check/stack-checks.ts";
+import { destroyAfterRuns } from "./clean-up/clean-up.ts";
+import { collect } from "./collect/collect.ts";
+import { deploy } from "./deploy/deploy.ts";
+import type { RunOutcome } from "./judge/judge.ts";
+import type { ConductorClient } from "./load/conductor-client.ts";
+import { hasResults } from "./load/failed-run.ts";
+import { conductorFor, superviseLoad, untilComplete } from "./load/load.ts";
+import { describeData, planFor, planOnCluster } from "./plan/plan.ts";
+import { findCluster } from "./prepare/find-cluster.ts";
+import { attachToCluster, programFiles } from "./prepare/stack.ts";
+import { startClusterAndBuildImages } from "./prepare/target.ts";
+import { newRunId, type ReadyStack, type RunRequest, retryOptions, warnWhereResultsAre } from "./request.ts";
+
+export interface RunOnceOptions extends DeploymentOptions {
+  /** Results folder. */
+  readonly results: string;
+  /** Destroys the stack after the verdict, unless it was already deployed. */
+  readonly destroy?: boolean;
+  /** Serves the web UI for this run. */
+  readonly ui?: boolean;
+}
+
+/**
+ * Runs an experiment through all stages, prints the verdict and sets the exit code.
+ *
+ * @param printMore Prints additional output below the verdict
+ */
+export async function runOnce(
+  loaded: LoadedExperiment,
+  options: RunOnceOptions,
+  session: Session,
+  printMore?: (outcome: RunOutcome) => void,
+): Promise<void> {
+  const { console } = session;
+  const results = resolve(options.results);
+  await requireWritable(results, "Name another folder for results: --results <folder>.");
+  await requireWritableProject();
+  const run = newRunId(new Date());
+  const journal = await beginJournal(results, loaded, run, console);
+  const closePage = options.ui === true ? pageOfRun(results, `${loaded.experiment.name}/${run}`, session) : undefined;
+  let hasVerdict = false;
+  try {
+    // Prepare, plan, check. If one of them fails, the run has not started and leaves no record.
+    const ready = await setUp(loaded, options, { ...session, console: journal.console }).catch(async (error) => {
+      journal.note({ failed: messageOf(error) });
+      journal.close();
+      await forgetUncollected(results, loaded, run);
+      throw error;
+    });
+    const { stack, target } = ready;
+
+    // Deploy, load, collect, judge.
+    try {
+      const outcome = await executeRun({ loaded, ...ready, run, results, journal, ...session });
+      (await import("./judge/judge.ts")).announce(outcome, console);
+      printMore?.(outcome);
+      process.exitCode = exitCodes[outcome.summary.verdict];
+    } catch (error) {
+      if (!(error instanceof EnvironmentError)) {
+        console.warn(`stack ${stack.name} is kept for diagnosis; \`orrery destroy ${stack.name}\` removes it`);
+      }
+      throw error;
+    } finally {
+      if (target.afterwards !== undefined) console.info(target.afterwards);
+    }
+    hasVerdict = true;
+
+    // Clean up.
+    if (options.destroy === true) await destroyAfterRuns(ready, session);
+  } finally {
+    await closePage?.(hasVerdict);
+  }
+}
+
+/** Prepare, plan and check: starts the cluster, builds images and, with `--discard-data`, may destroy the deployed network. */
+export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, session: Session): Promise<ReadyStack> {
+  const { console, signals } = session;
+
+  // Prepare and plan. A running cluster is planned first, so that data loss is refused before the slow image builds.
+  const { chosen, name, running } = await findCluster(loaded, given, console);
+  const planOn = (cluster: TargetConnection) => planOnCluster(chosen, cluster, loaded, given.discardData);
+  const early = running && (await planOn(running));
+  const target = await startClusterAndBuildImages(chosen, early?.plan ?? (await planFor(chosen, loaded)), session);
+  const { plan, data } = early ?? (await planOn(target.connection));
+
+  // Check. The stack is created only after the preflight checks pass.
+  const [existing] = await Promise.all([
+    ExperimentStack.open(name, target.pulumi, console),
+    requirePreflight(chosen, target.connection, plan),
+  ]);
+  const stack = existing ?? (await ExperimentStack.create(name, target.pulumi, console));
+  await attachToCluster(stack, target.connection, session);
+  await requireFreeNamespace(stack, target.connection, loaded.experiment.name);
+  if (data.changes.length > 0) describeData(data).forEach(console.info);
+  if (data.outcome === "discarded") await stack.destroy(signals); // only with --discard-data
+  await requireSupportedChange(stack, loaded.experiment);
+
+  await stack.configure({ ...(await programFiles(loaded)), ...target.config });
+  return { stack, target, wasDeployed: (await stack.presence(target.connection)) === "deployed" };
+}
+
+/** Deploy, load, collect and judge, with progress recorded in the run's journal. */
+export async function executeRun(request: RunRequest): Promise<RunOutcome> {
+  const { results, loaded, run, stack, console } = request;
+  const { connection } = request.target;
+  const conductor = await conductorFor(request);
+  const journal = request.journal ?? (await beginJournal(results, loaded, run, console));
+  const recording = new AbortController();
+  void notePods(coreApi(kubeConfigOf(connection)), namespaceOf(loaded.experiment.name), journal, recording.signal);
+  try {
+    // Deploy. `pulumi up` also starts the drivers, and exits a few seconds after they have uploaded their results.
+    await stack.configure({ run });
+    const loadStarted = new AbortController(); // from then on, faults may stop pods
+    const deployed = deploy({ ...request, console: journal.console, connection }, loadStarted.signal);
+
+    // Load.
+    const { completed, failure } = await superviseLoad(request, { conductor, journal, deployed, loadStarted });
+
+    // Collect and judge while `pulumi up` finishes.
+    journal.note({ doing: "collecting the results" });
+    const judged = collectAndJudge(request, conductor, completed);
+    const [, deployment] = await Promise.allSettled([judged, deployed]);
+    const outcome = await judged;
+    if (deployment.status === "rejected" && deployment.reason !== failure) {
+      console.warn(`run ${run} was complete before its deployment ended in error: ${messageOf(deployment.reason)}`);
+    }
+    await stack.configure({ run: undefined }); // the next `pulumi up` must not repeat the run
+    return outcome;
+  } catch (error) {
+    journal.note({ failed: messageOf(error) });
+    throw error;
+  } finally {
+    recording.abort();
+    journal.close();
+  }
+}
+
+/**
+ * Resumes a run whose command was killed: waits for the load to end, then collects and judges.
+ *
+ * @returns undefined if the conductor does not know the run, or the run never started or was aborted
+ * @throws ServiceUnreachable if the conductor does not respond
+ */
+export async function resumeRun(request: RunRequest): Promise<RunOutcome | undefined> {
+  const conductor = await conductorFor(request);
+  const status = await askAgain(() => conductor.status(), { ...retryOptions(request), forMs: 60_000 });
+  if (!hasResults(status)) return undefined;
+  const outcome = await collectAndJudge(request, conductor, await untilComplete(request, conductor));
+  await request.stack.configure({ run: undefined });
+  return outcome;
+}
+
+async function collectAndJudge(request: RunRequest, conductor: ConductorClient, completed: RunStatus) {
+  try {
+    const folder = await collect(request, conductor, completed);
+    const { judge } = await import("./judge/judge.ts"); // slow to load, and not needed earlier
+    return await judge(folder);
+  } catch (error) {
+    warnWhereResultsAre(request);
+    const refused = fileError(error);
+    throw refused === undefined ? error : new RunFailure(refused.message, { cause: error });
+  }
+}

@@ -1,0 +1,103 @@
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import type { SearchPlan } from "../../analysis/break/explore.ts";
+import { foundFile } from "../../analysis/break/found-file.ts";
+import { frameOf, longestHaltMs, objectivesFor } from "../../analysis/break/frame.ts";
+import { type Frame, faultsText, settingsOf, writtenFault } from "../../analysis/break/schedule.ts";
+import { FaultSearch } from "../../analysis/break/search.ts";
+import type { Finding } from "../../analysis/break/shorten.ts";
+import { writeAtomically } from "../../analysis/write-atomically.ts";
+import { allows } from "../../schema/study/fault-choices.ts";
+import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
+import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import { formatSeconds } from "../terminal/console.ts";
+import { RecordedRuns, type StudySurroundings } from "./recorded-runs.ts";
+
+/** A study that searches for faults. */
+export type FaultStudy = LoadedStudy & { readonly break: FaultSearchRange };
+
+export const searchesFaults = (study: LoadedStudy): study is FaultStudy => study.break !== undefined;
+
+/** The search that a record has come to. */
+export function searchOf({ break: range, seed, base }: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
+  const { smaller } = frameOf(base.experiment);
+  const plan: SearchPlan = {
+    ...{ seed, forMs: range.for, recoverMs: range.recover, atOnce: range.atOnce, choices: range.choices },
+    fewerMembers: smaller?.members,
+    allows: (faults, members) =>
+      allows(
+        members === undefined || smaller === undefined ? base.experiment : smaller.experiment,
+        faults.map((fault) => writtenFault(fault)),
+      ),
+  };
+  const search = new FaultSearch(plan);
+  for (const run of runs) search.add(madeOf(run));
+  return search;
+}
+
+const madeOf = ({ run, seen, tookMs }: StudyRun) => ({
+  run,
+  tookMs,
+  seen: seen ?? { tells: false, broken: [], faults: [] },
+});
+
+interface SearchSurroundings extends StudySurroundings {
+  /** Folder for the experiments that show what was found. */
+  readonly folder: string;
+  /** File of the study, as its user names it. */
+  readonly file: string;
+  /** Time for this command. */
+  readonly budgetMs?: number | undefined;
+}
+
+/**
+ * Tries faults until the time is over. The experiment of each finding is in its file from the first sight on, and becomes shorter
+ * there.
+ */
+export async function runSearch(
+  study: FaultStudy,
+  begun: StudyRecord,
+  { folder, file, budgetMs = Number.POSITIVE_INFINITY, ...means }: SearchSurroundings,
+): Promise<StudyRecord> {
+  const endMs = performance.now() + budgetMs;
+  const runs = new RecordedRuns(study, begun, means);
+  await runs.takeUp();
+  const search = searchOf(study, runs.record);
+  const frame = frameOf(study.base.experiment);
+  for (let next = search.next; next !== undefined; next = search.next) {
+    if (performance.now() + next.measureMs + search.experience.besideLoadMs > endMs) {
+      means.console.info("the budget is spent; the same command goes on with the rest");
+      break;
+    }
+    const leftMs = Math.max(0, study.break.for - search.experience.spentMs);
+    const last = search.experience.runs.at(-1);
+    const isUsable =
+      last?.seen.tells === true && last.seen.broken.length === 0 && last.schedule.members === next.members;
+    const text = `${formatSeconds(leftMs / 1000)} left: ${faultsText(next)}`;
+    search.add(madeOf(await runs.make(settingsOf(next, frame), text, last !== undefined && !isUsable)));
+    const found: Found[] = [];
+    for (const finding of search.findings.values()) found.push(await write(finding, study, frame, { folder, file }));
+    await runs.keep({ found });
+  }
+  return runs.record;
+}
+
+async function write(
+  { what, text, run, schedule, counted }: Finding,
+  study: FaultStudy,
+  frame: Frame,
+  { folder, file }: { readonly folder: string; readonly file: string },
+): Promise<Found> {
+  const haltMs = longestHaltMs(schedule);
+  const settings = settingsOf(
+    what === "no-recovery" ? { ...schedule, measureMs: schedule.measureMs + haltMs } : schedule,
+    frame,
+  );
+  const objectives = objectivesFor(what, study.base.experiment, haltMs);
+  const { source } = await study.experimentWith({ ...settings, objectives });
+  const found = { what, text, run, faults: faultsText(schedule), broke: counted.broke, of: counted.of };
+  const path = join(folder, `${what}.yaml`);
+  await mkdir(folder, { recursive: true });
+  await writeAtomically(path, foundFile(source, found, file));
+  return { ...found, file: path };
+}

@@ -1,0 +1,88 @@
+import type { LoadedExperiment } from "../../schema/load.ts";
+import type { LoadedStudy } from "../../schema/study/load.ts";
+import { type Settings, type StudyRecord, type StudyRun, settingsText } from "../../schema/study/record.ts";
+import { newRunId } from "../stages/request.ts";
+import type { Console } from "../terminal/console.ts";
+
+/** A run that is to be made, or has been begun. */
+export interface StudyStep {
+  readonly run: string;
+  readonly settings: Settings;
+  readonly loaded: LoadedExperiment;
+  /** It needs a new network, since the last run may have left the old one damaged. */
+  readonly anew?: boolean;
+}
+
+/** Makes the runs of a study. */
+export interface StudyRunner {
+  make(step: StudyStep): Promise<StudyRun>;
+  /** The result of a run whose command died; undefined where nothing is left of it. */
+  takeUp(step: StudyStep): Promise<StudyRun | undefined>;
+}
+
+/** The means of a study: its runner, its record, the console and the time. */
+export interface StudySurroundings {
+  readonly runner: StudyRunner;
+  /** Keeps the record after every change, so that any command can go on from it. */
+  readonly save: (record: StudyRecord) => Promise<void>;
+  readonly console: Pick<Console, "info" | "warn">;
+  readonly now: () => Date;
+}
+
+/** Makes the runs of a study one by one, and keeps its record. */
+export class RecordedRuns {
+  readonly #study: Pick<LoadedStudy, "experimentWith">;
+  readonly #means: StudySurroundings;
+  #record: StudyRecord;
+
+  constructor(study: Pick<LoadedStudy, "experimentWith">, begun: StudyRecord, means: StudySurroundings) {
+    this.#study = study;
+    this.#record = begun;
+    this.#means = means;
+  }
+
+  get record(): StudyRecord {
+    return this.#record;
+  }
+
+  async keep(changes: Partial<StudyRecord>): Promise<void> {
+    this.#record = { ...this.#record, ...changes };
+    await this.#means.save(this.#record);
+  }
+
+  /** Adds what became of the run that was under way when the last command ended, if there was one. */
+  async takeUp(): Promise<void> {
+    if (this.#record.current === null) return;
+    const { run, settings } = this.#record.current;
+    const text = settingsText(settings).replaceAll(/\s*\n\s*/g, " ");
+    this.#means.console.info(`${run} was under way when the last command ended: ${text}`);
+    const loaded = await this.#study.experimentWith(settings);
+    await this.#add(await this.#means.runner.takeUp({ run, settings, loaded }));
+  }
+
+  /** @param text What the run is for, said before it begins */
+  async make(settings: Settings, text: string, anew = false): Promise<StudyRun> {
+    const { runner, console, now } = this.#means;
+    const run = newRunId(now());
+    await this.keep({ current: { run, settings, begun: now().toISOString() } });
+    console.info(`run ${this.#record.runs.length + 1}, ${text}`);
+    const loaded = await this.#study.experimentWith(settings);
+    const made = await runner.make({ run, settings, loaded, ...(anew && { anew }) });
+    await this.#add(made);
+    return made;
+  }
+
+  async #add(run: StudyRun | undefined): Promise<void> {
+    if (run !== undefined) this.#means.console.info(`  ${resultText(run)}`);
+    await this.keep({ runs: [...this.#record.runs, ...(run === undefined ? [] : [run])], current: null });
+  }
+}
+
+function resultText({ run, verdict, against, objectives, seen }: StudyRun): string {
+  const missed = objectives.filter(({ met }) => !met).map(({ metric }) => metric);
+  const broken = seen?.broken.map(({ what }) => what.replaceAll("-", " "));
+  if (broken !== undefined && broken.length > 0) return `${run} broke it: ${broken.join(", ")}`;
+  if (seen?.tells === true) return `${run} held`;
+  const why = verdict === "invalid" ? against : missed;
+  return `${run} ${verdict}${why.length === 0 ? "" : `: ${why.join(", ")}`}`;
+}

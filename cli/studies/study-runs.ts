@@ -1,0 +1,103 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { seenIn } from "../../analysis/break/seen.ts";
+import { recordOf } from "../../analysis/compare/runs.ts";
+import { type InputError, refusal } from "../../schema/errors.ts";
+import type { LoadedExperiment } from "../../schema/load.ts";
+import type { LoadedStudy } from "../../schema/study/load.ts";
+import type { Settings, StudyRun } from "../../schema/study/record.ts";
+import { ServiceUnreachable } from "../cluster/cluster-client.ts";
+import { forgetUncollected } from "../journal/uncollected.ts";
+import { withStoredOptions } from "../pulumi/find-stack.ts";
+import { requirePreflight } from "../stages/check/preflight.ts";
+import { judge, type RunOutcome } from "../stages/judge/judge.ts";
+import { planFor } from "../stages/plan/plan.ts";
+import { chooseTarget } from "../stages/prepare/target.ts";
+import type { RunRequest } from "../stages/request.ts";
+import { executeRun, resumeRun } from "../stages/run.ts";
+import type { CommonOptions, Session } from "../terminal/session.ts";
+import type { StudyRunner, StudyStep } from "./recorded-runs.ts";
+import { deploymentOf, StackRuns } from "./stack-runs.ts";
+
+/** Makes the runs of a study on one stack. */
+export class StudyRuns extends StackRuns implements StudyRunner {
+  readonly #study: LoadedStudy;
+  readonly #goesOn: boolean;
+
+  /** @param goesOn An earlier command has begun the study, and may have left its network */
+  constructor(study: LoadedStudy, options: CommonOptions, results: string, session: Session, goesOn = false) {
+    super(study.base, options, results, session);
+    this.#study = study;
+    this.#goesOn = goesOn;
+  }
+
+  async make({ settings, loaded, run, anew = false }: StudyStep): Promise<StudyRun> {
+    const beganMs = performance.now();
+    if (anew) await this.renew(loaded);
+    const deployed = !this.isDeployed(loaded);
+    const outcome = await executeRun(await this.request(loaded, run));
+    return this.#studyRun(settings, outcome, { tookMs: performance.now() - beganMs, deployed });
+  }
+
+  /** The result of a run whose command died, or undefined where there is none, or none that can be had now. */
+  async takeUp({ settings, loaded, run }: StudyStep): Promise<StudyRun | undefined> {
+    const folder = join(this.results, loaded.experiment.name, run);
+    const outcome = existsSync(folder) ? await judge(folder) : await this.#collect(await this.request(loaded, run));
+    return outcome && this.#studyRun(settings, outcome, { tookMs: null, deployed: false });
+  }
+
+  async #collect(request: RunRequest): Promise<RunOutcome | undefined> {
+    const { loaded, run, console } = request;
+    try {
+      const outcome = await resumeRun(request);
+      if (outcome === undefined) await forgetUncollected(this.results, loaded, run);
+      return outcome;
+    } catch (error) {
+      if (!(error instanceof ServiceUnreachable)) throw error; // a deployment that was killed may have no conductor
+      console.warn(`${error.message}; the study goes on without run ${run}`);
+      return undefined;
+    }
+  }
+
+  /** @throws EnvironmentError when one of the study's networks does not fit into the cluster, before any is deployed */
+  override async request(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
+    const isFirst = this.wasDeployed === undefined;
+    const request = await super.request(loaded, run);
+    if (!isFirst) return request;
+    const { base, points } = this.#study;
+    if (this.#study.break && !this.#goesOn && this.wasDeployed) throw deployedAlready(base.experiment.name);
+    const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
+    const distinct = new Map(points.map((point) => [deploymentOf(point.loaded), point.loaded]));
+    for (const one of distinct.values())
+      await requirePreflight(chosen, request.target.connection, await planFor(chosen, one));
+    return request;
+  }
+
+  #studyRun(
+    settings: Settings,
+    { summary, analysis }: RunOutcome,
+    cost: Pick<StudyRun, "tookMs" | "deployed">,
+  ): StudyRun {
+    const { break: range } = this.#study;
+    return {
+      run: summary.run,
+      settings,
+      verdict: summary.verdict,
+      against: [...new Set(summary.reasons.map(({ check }) => check))],
+      objectives: summary.objectives,
+      ...cost,
+      ...(range && { seen: seenIn(analysis, range.recover) }),
+      record: recordOf(analysis).record,
+    };
+  }
+}
+
+/** A search for faults leaves damaged networks behind, and takes a new one for the next run. */
+function deployedAlready(name: string): InputError {
+  const rule = `the network ${name} is deployed already, and a search for faults would destroy it with its data.`;
+  return refusal(
+    "name",
+    rule,
+    `Run \`orrery destroy ${name}\` if nobody needs it, or \`orrery study <file> --set name=<another>\`.`,
+  );
+}

@@ -1,0 +1,95 @@
+import { type Check, check } from "../../toolchain/doctor.ts";
+import type { Amounts, FreeCapacity } from "./free-capacity.ts";
+import { type Needs, type PodNeed, sum } from "./needs.ts";
+
+/** Oldest Kubernetes the objects we make are tested for: native sidecars and StatefulSet volume retention. */
+const oldestMinor = 29;
+const rounding = 1e-9; // sums of tenths of a core
+
+/**
+ * Compares what a graph asks for with what a cluster has left, in sum. Where pods may run, which node takes which, and the
+ * quotas of a namespace are Kubernetes' business: it says so within seconds after the start.
+ *
+ * @param where Options that lead a command to this cluster, each after a space
+ */
+export function capacityChecks(needs: Needs, room: FreeCapacity, where = ""): Check[] {
+  return [
+    versionCheck(room),
+    permissionCheck(room),
+    roomCheck(needs, room, where),
+    storageCheck(needs, room),
+    imageCheck(needs, room),
+  ];
+}
+
+function versionCheck({ version }: FreeCapacity): Check {
+  const minor = Number(/^v1\.(\d+)/.exec(version)?.[1] ?? 0);
+  return check("version", minor >= oldestMinor, version, `v1.${oldestMinor} or later`, "Use a newer cluster.");
+}
+
+function permissionCheck({ refused }: FreeCapacity): Check {
+  return check(
+    "permissions",
+    refused.length === 0,
+    refused.length === 0 ? "granted" : `refused: ${refused.join(", ")}`,
+    "to make namespaces and what is in them",
+    "Ask for these rights, or use another user in the kubeconfig.",
+  );
+}
+
+function roomCheck({ pods }: Needs, room: FreeCapacity, where: string): Check {
+  const asked = { cpu: sum(pods.map(({ cpu }) => cpu)), memory: sum(pods.map(({ memory }) => memory)) };
+  const fits = asked.cpu <= room.cpu + rounding && asked.memory <= room.memory && pods.length <= room.pods;
+  const closed = room.closedNodes.map((node) => `; ${node}`).join("");
+  const left = `${amountsText(room, Math.floor)}, ${room.pods} pods left on ${room.nodes} node(s)${closed}`;
+  const needed = `${pods.length} pods with ${amountsText(asked, Math.ceil)}${fits ? "" : largestOf(pods, asked.memory > room.memory ? "memory" : "cpu")}`;
+  const held = room.holders.map((one) => `${one.experiment} holds ${amountsText(one, Math.ceil)}`);
+  const destroy = room.holders.map(({ experiment }) => `\`npx orrery destroy ${experiment}${where}\``).join(" or ");
+  const fix = "Ask for less (replicas, workers, cpu, memory in the experiment), or use a larger cluster.";
+  return check(
+    "room",
+    fits,
+    [left, ...(fits ? [] : held)].join("; "),
+    needed,
+    held.length === 0 ? fix : `${destroy} makes room; the data of that experiment is then gone. ${fix}`,
+  );
+}
+
+/** The workload whose pods ask for most of what is scarce. */
+function largestOf(pods: readonly PodNeed[], scarce: keyof Amounts): string {
+  const [largest] = [...pods].sort((one, other) => other[scarce] - one[scarce]);
+  return largest === undefined ? "" : `, up to ${amountsText(largest, Math.ceil)} for a pod of ${largest.workload}`;
+}
+
+function storageCheck({ volumes, storageClasses }: Needs, room: FreeCapacity): Check {
+  const missing = storageClasses.filter(
+    (name) => !room.storageClasses.some((one) => (name === "" ? one.isDefault : one.name === name)),
+  );
+  const known = room.storageClasses.map(({ name }) => name).join(", ") || "none";
+  return check(
+    "storage",
+    missing.length === 0,
+    missing.length === 0
+      ? `StorageClasses ${known}`
+      : `no StorageClass ${missing.map((name) => name || "(default)").join(", ")} among ${known}`,
+    `${volumes.length} volumes, ${mebibytes(sum(volumes), Math.ceil)}`,
+    "Give the cluster a StorageClass with a provisioner, and mark one as the default.",
+  );
+}
+
+/** Images of ours are loaded by `up` and `run`; those of registries are pulled. Neither stands in the way. */
+function imageCheck({ images }: Needs, room: FreeCapacity): Check {
+  const missing = images.filter((image) => !room.images.includes(image));
+  const found = missing.length === 0 ? "all on the nodes" : `to be brought or pulled: ${missing.join(", ")}`;
+  const status = missing.length === 0 ? "ok" : "warn";
+  const fix = missing.length === 0 ? "" : "Nothing to do where nodes reach the registry; `orrery up` loads its own.";
+  return { name: "images", status, found, needed: `${images.length} images`, fix };
+}
+
+/** What is left is rounded down and what is needed up, so that "1.10 left, 1.10 needed" is never a refusal. */
+type Rounding = (value: number) => number;
+
+const amountsText = ({ cpu, memory }: Amounts, round: Rounding): string =>
+  `${(round(Math.round(cpu * 1e6) / 1e4) / 100).toFixed(2)} CPU, ${mebibytes(memory, round)}`;
+
+const mebibytes = (bytes: number, round: Rounding): string => `${round(bytes / 2 ** 20)} MiB`;

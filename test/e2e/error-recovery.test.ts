@@ -1,0 +1,208 @@
+import { spawn } from "node:child_process";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { CoreV1Api, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { checkout } from "../support/checkout.ts";
+import { execute, orrery, removeStack } from "../support/cli.ts";
+import { cluster } from "../support/cluster.ts";
+import { podProcesses } from "../support/pod-processes.ts";
+import { runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
+
+/** Failures must leave nothing half-made behind, and end in a clear error. */
+const name = `recovery-${process.pid}`;
+const experiment = (network: string, measure = "2s") => `schema: orrery/v1
+name: ${name}
+network: ${network}
+workload:
+  workers: 2
+  operations: {put: 1}
+  arrival: {users: 2}
+  phases: {warmup: 1s, measure: ${measure}}
+objectives:
+  - {metric: lost_writes, max: 0}
+`;
+
+describe.skipIf(!cluster.available)("error recovery on the local cluster", () => {
+  let folder: string;
+  let env: NodeJS.ProcessEnv;
+
+  beforeAll(async () => {
+    env = cluster.environment();
+    folder = await mkdtemp(join(tmpdir(), "orrery-recovery-"));
+  });
+  afterAll(async () => {
+    if (folder !== undefined) {
+      await rm(folder, { recursive: true, force: true });
+    }
+  });
+
+  const namespaces = async () => {
+    const config = cluster.config();
+    const { items } = await config.makeApiClient(CoreV1Api).listNamespace();
+    return items.map((item) => item.metadata?.name);
+  };
+  const written = async (network: string, measure?: string) => {
+    const file = join(folder, "experiment.yaml");
+    await writeFile(file, experiment(network, measure));
+    return file;
+  };
+
+  test("an image that is not there is said before anything is made", async () => {
+    const file = await written("{system: kv, image: '127.0.0.1:1/kv:none'}");
+    const outcome = await orrery(["run", file], env);
+    expect(outcome.stderr).toMatch(/image 127\.0\.0\.1:1\/kv:none cannot be pulled: .*connection refused/);
+    expect(outcome.code).toBe(3);
+    expect(await namespaces()).not.toContain(`orrery-${name}`);
+  });
+
+  const network = "{system: kv, replicas: 3, storage: 64Mi, cpu: 100m, memory: 128Mi}";
+
+  /** Starts a command in a process group of its own. */
+  const start = (...words: string[]) => {
+    const child = spawn(process.execPath, [resolve("cli/orrery.js"), ...words], {
+      env: { ...process.env, ...env },
+      stdio: ["ignore", "ignore", "pipe"],
+      detached: true,
+    });
+    const output = { stderr: "" };
+    child.stderr.on("data", (chunk: Buffer) => {
+      output.stderr += chunk.toString();
+    });
+    const ended = new Promise<number | null>((done) => child.on("close", done));
+    return { child, ended, output };
+  };
+
+  /** Starts `orrery up` and answers once its namespace is there. */
+  const deploying = async (file: string) => {
+    const { child, ended, output } = start("up", file);
+    while (child.exitCode === null && !(await namespaces()).includes(`orrery-${name}`)) {
+      await delay(50);
+    }
+    return { child, ended, output };
+  };
+
+  /** Starts `orrery run` and answers once there is load. */
+  const running = async (file: string) => {
+    const { child, ended, output } = start("run", file, "--results", join(folder, "results"));
+    while (child.exitCode === null && !output.stderr.includes("drivers have met")) await delay(50);
+    await delay(5_000); // so that drivers have something to deliver
+    return { child, ended, output };
+  };
+
+  test("an interrupt in mid-deployment ends with 130 and leaves a stack that destroy cleans", async () => {
+    const file = await written(network);
+    const { child, ended, output } = await deploying(file);
+    child.kill("SIGINT");
+    expect(await ended, output.stderr).toBe(130);
+    expect(output.stderr).toMatch(/interrupted; `orrery destroy`/);
+
+    await removeStack(file, env);
+    expect(await namespaces()).not.toContain(`orrery-${name}`);
+  });
+
+  test("what a killed command left half-made is finished by the next one, and refused to another checkout", async () => {
+    const file = await written(network);
+    const { child, ended, output } = await deploying(file);
+    expect(child.exitCode, output.stderr).toBeNull();
+    process.kill(-(child.pid ?? Number.NaN), "SIGKILL");
+    await ended;
+
+    const again = await orrery(["up", file], env);
+    expect(again.code, again.stderr).toBe(0);
+    expect(again.stderr).toMatch(/was left locked by a command that ended early/);
+
+    const elsewhere = await checkout(join(folder, "checkout"));
+    const refused = await execute(process.execPath, [join(elsewhere, "cli", "orrery.js"), "up", file], { env });
+    expect(refused.code, refused.stderr).toBe(3);
+    expect(refused.stderr).toMatch(/is deployed, and its settings, .*, are not here/);
+
+    await removeStack(file, env);
+    expect(await namespaces()).not.toContain(`orrery-${name}`);
+  });
+
+  test("a destroy that cannot reach the cluster costs nothing, by orrery or by pulumi", async () => {
+    const file = await written(network);
+    const deployed = await orrery(["up", file], env);
+    expect(deployed.code, deployed.stderr).toBe(0);
+    expect((await orrery(["kv", name, "put", "kept", "yes"], env)).code).toBe(0);
+
+    const gone = join(folder, "kubeconfig");
+    await writeFile(gone, (await readFile(cluster.kubeconfig(), "utf8")).replace(/https:[^"]+/, "https://127.0.0.1:9"));
+    const mounted = 'mount --bind "$0" "$1" && shift && exec "$@"'; // other suites read the real one at this moment
+    const cutOff = ["--mount", "sh", "-c", mounted, gone, cluster.kubeconfig()];
+    const refused = await execute("unshare", [...cutOff, process.execPath, "cli/orrery.js", "destroy", name], { env });
+    expect(refused.code, refused.stderr).toBe(3);
+    expect(refused.stderr).toMatch(/nothing was changed/);
+    const destroy = ["pulumi", "destroy", "--stack", `${name}-local`, "--yes", "--skip-preview", "--non-interactive"];
+    const pulumi = JSON.parse((await orrery(["env", "--json"], env)).stdout);
+    const failed = await execute("unshare", [...cutOff, ...destroy], { env: pulumi });
+    expect(failed.code).not.toBe(0);
+    expect(failed.stderr + failed.stdout).toContain("127.0.0.1:9");
+
+    const again = await orrery(["up", file], env);
+    expect(again.code, again.stderr).toBe(0);
+    expect((await orrery(["kv", `${name}-local`, "get", "kept"], env)).stdout).toContain("yes");
+    await removeStack(file, env);
+  });
+
+  test("`gc` deletes a network whose time is over, with its data only when asked, and the stack begins anew", async () => {
+    const file = await written(network);
+    const [place, core] = [{ name: `orrery-${name}` }, cluster.config().makeApiClient(CoreV1Api)];
+    expect((await orrery(["up", file, "--set", "ttl=8h"], env)).code).toBe(0);
+    const collect = async (...options: string[]) => {
+      const { code, stdout, stderr } = await orrery(["gc", "--target", "local", "--json", ...options], env);
+      expect(code, stderr).toBe(0);
+      const { found, deleted } = JSON.parse(stdout) as {
+        found: { experiment: string; stays?: string }[];
+        deleted: string[];
+      };
+      return { found: found.find(({ experiment }) => experiment === name), deleted };
+    };
+    expect(await collect("--volumes", "--yes")).toEqual({ found: undefined, deleted: [] });
+
+    const annotations = { "orrery.dev/expires": new Date(Date.now() - 1_000).toISOString() };
+    const asMerge = setHeaderOptions("Content-Type", PatchStrategy.MergePatch);
+    await core.patchNamespace({ ...place, body: { metadata: { annotations } } }, asMerge);
+    expect(await collect("--yes")).toMatchObject({
+      found: { stays: expect.stringContaining("--volumes") },
+      deleted: [],
+    });
+    expect(await collect("--volumes", "--dry-run")).toMatchObject({ found: { volumes: 4 }, deleted: [] });
+    expect(await collect("--volumes", "--yes")).toMatchObject({ deleted: [name] });
+    expect(await namespaces()).not.toContain(place.name);
+
+    const again = await orrery(["up", file], env);
+    expect(again.code, again.stderr).toBe(0);
+    expect((await core.readNamespace(place)).metadata?.annotations?.["orrery.dev/expires"]).toBeUndefined();
+    await removeStack(file, env);
+  });
+
+  test("a run that was interrupted or lost a driver ends with all its drivers, and the next one does not feel it", async () => {
+    const api = cluster.config().makeApiClient(CoreV1Api);
+    const place = { namespace: `orrery-${name}`, labelSelector: "app.kubernetes.io/name=driver" };
+    const drivers = async () => {
+      const { items } = await api.listNamespacedPod(place);
+      return items.filter(({ status }) => status?.phase === "Running").map(({ metadata }) => metadata?.uid ?? "");
+    };
+    const long = await written(network, "10m");
+    const interrupted = await running(long);
+    expect(await drivers()).toHaveLength(2);
+    interrupted.child.kill("SIGINT");
+    expect(await interrupted.ended, interrupted.output.stderr).toBe(130);
+    await expect.poll(drivers, { timeout: 60_000, interval: 500 }).toEqual([]);
+
+    const bereft = await running(long);
+    const [lost = "none"] = await drivers();
+    for (const folder of await podProcesses(lost)) process.kill(Number(basename(folder)), "SIGKILL");
+    expect(await bereft.ended, bereft.output.stderr).toBe(2);
+    expect(bereft.output.stderr).toMatch(/what some of its drivers delivered is judged/);
+
+    const next = await runExperiment([await written(network), "--results", join(folder, "results")], env);
+    await removeStack(long, env);
+    expectVerdict(next, "pass");
+  });
+});

@@ -1,0 +1,72 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { memberPublicKey } from "../../components/kubernetes/identity.ts";
+import { freePort, until } from "../unit/workloads/support/processes.ts";
+
+/** Members written in Rust, of which the first is sent malformed input. */
+export interface Members {
+  readonly port: number;
+  /** Ends them. */
+  readonly close: () => Promise<void>;
+}
+
+/** Address space of each, in KiB: one that would take more ends. */
+const mostKiB = 2 ** 20;
+
+/** Starts a program with a limit for its memory, and with an end of its own should nobody be left to end it. */
+function start(program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): ChildProcess {
+  const limited = `ulimit -v ${mostKiB}; exec timeout 1h "$0" "$@"`;
+  return spawn("sh", ["-c", limited, program, ...args], { env: { ...process.env, ...env }, stdio: "ignore" });
+}
+
+async function serving(port: number, started: readonly ChildProcess[], folder?: string): Promise<Members> {
+  await until(async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).ok);
+  return {
+    port,
+    async close() {
+      for (const child of started) {
+        child.kill();
+        if (child.exitCode === null && child.signalCode === null) await once(child, "exit");
+      }
+      if (folder !== undefined) await rm(folder, { recursive: true, force: true });
+    },
+  };
+}
+
+/** A group of the key-value store. */
+export async function kvMembers(program: string): Promise<Members> {
+  const folder = await mkdtemp(join(tmpdir(), "orrery-kv-"));
+  const groupKey = "5e".repeat(32);
+  const ports = await Promise.all([0, 1, 2].map(async () => ({ http: await freePort(), peer: await freePort() })));
+  const peers = ports.map(({ peer }, ordinal) => {
+    return { ordinal, host: "127.0.0.1", port: peer, publicKey: memberPublicKey(groupKey, "replica", ordinal) };
+  });
+  await writeFile(join(folder, "peers.json"), JSON.stringify({ configurationId: 1, peers, members: [0, 1, 2] }));
+  await writeFile(join(folder, "group-key"), groupKey);
+  const started = ports.map(({ http, peer }, ordinal) =>
+    start(program, [], {
+      KV_POD_NAME: `kv-${ordinal}`,
+      KV_PEERS_FILE: join(folder, "peers.json"),
+      KV_GROUP_KEY_FILE: join(folder, "group-key"),
+      KV_DATA_DIR: join(folder, `data-${ordinal}`),
+      KV_HTTP_ADDR: `127.0.0.1:${http}`,
+      KV_PEER_ADDR: `127.0.0.1:${peer}`,
+    }),
+  );
+  return await serving(ports[0]?.http ?? 0, started, folder);
+}
+
+/** Two peers of a mesh, and their coordinator. */
+export async function meshMembers(program: string): Promise<Members> {
+  const begin = async (...args: readonly string[]) => {
+    const [peer, http] = [await freePort(), await freePort()];
+    return { peer, http, child: start(program, [...args, "--peer-port", `${peer}`, "--http-port", `${http}`]) };
+  };
+  const coordinator = await begin("coordinator", "--peers", "2", "--graph", "ring");
+  const join = (name: string) => begin("peer", "--name", name, "--coordinator", `127.0.0.1:${coordinator.peer}`);
+  const [first, second] = [await join("mesh-0"), await join("mesh-1")];
+  return await serving(first.http, [coordinator.child, first.child, second.child]);
+}

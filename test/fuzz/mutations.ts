@@ -1,0 +1,58 @@
+import { uniformRandom } from "../support/random.ts";
+
+/** Values that readers trip over: names that objects have already, numbers at their ends, YAML's own words, endless texts. */
+const awkward = [
+  ..."__proto__ constructor toString hasOwnProperty null ~ true -1 0 1e999 -0 .nan .inf".split(" "),
+  ..."9007199254740993 0x7fffffff 1e-400 00 01234 '' \"\" {} [] [[]]".split(" "),
+  ...["{a: {a: {}}}", "!!binary x", "!!set {a}", "!file x", "&a", "*a", "<<: *a", "? a", "- ", ": ", "#", "|", ">-"],
+  ...["---\n", "...\n", "%YAML 1.1\n", "\t", "\u0000", "\ufeff", "\u2028", "\ud800", "💥", "é".normalize("NFD")],
+  ...["999999999h", "1Ei", "-5s", "..", "/", "%2e%2e", "a".repeat(5_000), "(a+)+$", "{{", "$(x)", "'; DROP", "<b>"],
+  ...["\\", "\r", "[".repeat(200), "{a: ".repeat(200)],
+];
+
+const numbers = ["0", "-1", "0.5", "1e21", "1e308", "4294967296", "9007199254740993", "18446744073709551616"];
+
+/**
+ * A text that is almost right: one of the examples with a few changes, the same for the same seed. Parts are left out,
+ * doubled, moved, taken from another example or replaced by awkward values.
+ */
+export function malformed(examples: readonly string[], seed: number): string {
+  const random = uniformRandom(seed);
+  const below = (limit: number): number => Math.floor(random() * limit);
+  const pick = <Item>(items: readonly Item[]): Item => items[below(items.length)] as Item;
+  let text = pick(examples);
+  for (let changes = 1 + below(4); changes > 0; changes -= 1) {
+    const [start, length] = placeIn(text, below);
+    const [before, part, after] = [text.slice(0, start), text.slice(start, start + length), text.slice(start + length)];
+    const other = pick(examples);
+    text = pick([
+      () => before + after,
+      () => before + part + part + after,
+      () => before + pick(awkward) + after,
+      () => before + pick(awkward) + part + after,
+      () => before + String.fromCharCode(below(256)) + after,
+      () => before + other.slice(...partOf(other, below)) + after,
+      () => after + part + before,
+      () => text.slice(0, start),
+      () => before + `${part}${after}`.replace(/\d+(\.\d+)?/, pick(numbers)),
+    ])();
+  }
+  return text;
+}
+
+/** A place in a text, mostly a word or a line: start and length. */
+function placeIn(text: string, below: (limit: number) => number): [number, number] {
+  const at = below(text.length + 1);
+  const [kind, end] = [below(4), text.indexOf("\n", at)];
+  if (kind === 0) return [at, below(20)];
+  if (kind === 1) return [at, end < 0 ? 1 : end + 1 - at];
+  const pattern = kind === 2 ? /[\w.-]+/g : /[^\s{}[\],:"]+/g;
+  pattern.lastIndex = at;
+  const found = pattern.exec(text);
+  return found === null ? [at, 1] : [found.index, found[0].length];
+}
+
+function partOf(text: string, below: (limit: number) => number): [number, number] {
+  const [start, length] = placeIn(text, below);
+  return [start, start + length];
+}

@@ -1,0 +1,21 @@
+import { parentPort, workerData } from "node:worker_threads";
+import { malformed } from "./mutations.ts";
+import { type ReaderName, readers } from "./readers.ts";
+import type { Told } from "./try.ts";
+
+const { reader, cases, first } = workerData as {
+  readonly reader: ReaderName;
+  readonly cases: number;
+  readonly first: number;
+};
+const tell = (told: Told): void => parentPort?.postMessage(told);
+const { examples, read, close } = await readers[reader]();
+
+for (let seed = first; seed < first + cases; seed += 1) {
+  tell({ begins: seed });
+  await read(malformed(examples, seed), seed).catch((error: unknown) =>
+    tell({ fails: seed, why: error instanceof Error ? (error.stack ?? error.message) : String(error) }),
+  );
+}
+await close?.();
+process.exit(); // servers may still wait for others

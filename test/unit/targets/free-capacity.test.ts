@@ -1,0 +1,72 @@
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { KubeConfig } from "@kubernetes/client-node";
+import { afterEach, expect, test } from "vitest";
+import { EnvironmentError } from "../../../schema/errors.ts";
+import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
+
+/** Reads a cluster from an API server that answers as Kubernetes does. Proves nothing about a real one. */
+let server: Server;
+afterEach(() => new Promise<void>((done) => server.close(() => done())));
+
+const node = (name: string, spec: object = {}) => ({
+  metadata: { name },
+  spec,
+  status: {
+    allocatable: { cpu: "4", memory: "8Gi", pods: "110" },
+    conditions: [{ type: "Ready", status: "True" }],
+    images: [{ names: ["orrery.dev/kv:1"] }],
+  },
+});
+const pod = (namespace: string, labels: object = {}) => ({
+  metadata: { namespace, labels },
+  spec: { nodeName: "one", containers: [{ resources: { requests: { cpu: "1", memory: "1Gi" } } }] },
+});
+const labels = { "app.kubernetes.io/part-of": "orrery", "app.kubernetes.io/instance": "ceramic" };
+const answers: Readonly<Record<string, object>> = {
+  "/api/v1/pods": { items: [pod("other"), pod("orrery-ceramic", labels), pod("mine"), pod("mine-faults")] },
+  "/version": { gitVersion: "v1.34.4" },
+  "/api/v1/nodes": { items: [node("one"), node("two", { unschedulable: true })] },
+};
+
+async function clusterThat(answer: (path: string) => { readonly code: number; readonly body: object }) {
+  server = createServer((request, response) => {
+    const { code, body } = answer(new URL(request.url ?? "", "http://here").pathname);
+    response.writeHead(code, { "content-type": "application/json" });
+    response.end(JSON.stringify(body));
+  });
+  await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
+  const config = new KubeConfig();
+  config.loadFromClusterAndUser(
+    { name: "it", server: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, skipTLSVerify: true },
+    { name: "me" },
+  );
+  return config;
+}
+
+test("the room of nodes that take pods is what others leave, and experiments among them are named", async () => {
+  const config = await clusterThat((path) => ({ code: 200, body: answers[path] ?? { items: [] } }));
+  expect(await freeCapacityOf(config, ["mine", "mine-faults"])).toMatchObject({
+    version: "v1.34.4",
+    nodes: 1,
+    closedNodes: ["two is cordoned"],
+    cpu: 2,
+    memory: 6 * 2 ** 30,
+    pods: 108,
+    holders: [{ experiment: "ceramic", cpu: 1, memory: 2 ** 30 }],
+  });
+});
+
+/** `/version` answers everybody, so what has expired shows with the first request that takes rights. */
+test.each([
+  [401, "Unauthorized", /refuses the credentials of the kubeconfig[\s\S]*may have expired: log in again/],
+  [403, 'nodes is forbidden: User "me" cannot list', /refuses a request: nodes is forbidden: User "me" cannot list/],
+])("credentials that are refused with %i are one clear error", async (code, message, expected) => {
+  const status = { kind: "Status", apiVersion: "v1", status: "Failure", message, code };
+  const config = await clusterThat((path) =>
+    path === "/version" ? { code: 200, body: { gitVersion: "v1.34.4" } } : { code, body: status },
+  );
+  const refusal = freeCapacityOf(config, ["mine", "mine-faults"]);
+  await expect(refusal).rejects.toThrow(expected);
+  await expect(refusal).rejects.toBeInstanceOf(EnvironmentError);
+});
