@@ -13,7 +13,7 @@ export async function listenLocally(server: Server, port: number): Promise<strin
     server.once("error", reject);
     server.listen(port, "127.0.0.1", resolve);
   }).catch((error: unknown) => {
-    const what = `Port ${port} cannot be listened on: ${messageOf(error)}.`;
+    const what = `Cannot listen on port ${port}: ${messageOf(error)}.`;
     throw new EnvironmentError(what, "Choose another with --port.", { cause: error });
   });
   const address = server.address();

@@ -6,7 +6,7 @@ import { fileError } from "../toolchain/file-errors.ts";
 import { requestDirectly } from "../toolchain/proxy.ts";
 import { Interrupted, interruptSignals } from "./terminal/interrupt.ts";
 import { surviveClosedPipes } from "./terminal/pipes.ts";
-import { loadVerb, verbNames, verbs } from "./verbs.ts";
+import { loadVerb, verbGroups, verbNames } from "./verbs.ts";
 
 surviveClosedPipes();
 requestDirectly();
@@ -21,7 +21,7 @@ const program = new Command("orrery")
   .exitOverride()
   .showSuggestionAfterError();
 
-/** Makes the systems of the user's project known. */
+/** Registers the systems defined in the user's project. */
 async function addSystems(): Promise<void> {
   const file = configAbove(process.cwd());
   if (file === undefined) return;
@@ -29,14 +29,19 @@ async function addSystems(): Promise<void> {
   await loadConfig(file);
 }
 
-/** Loads the command that is called; the others are there for the help text and for suggestions. */
+/** Loads only the invoked command. The others are placeholders for the help text and for suggestions. */
 async function addCommands(): Promise<void> {
   const called = process.argv.slice(2).find((argument) => verbNames.includes(argument));
-  for (const [line, does] of Object.entries(verbs)) {
-    const [name = "", ...usage] = line.split(" ");
-    const command = name === called ? inheritSettings(await loadVerb(name)) : new Command(name).usage(usage.join(" "));
-    program.addCommand(command.description(does));
+  for (const [heading, verbs] of Object.entries(verbGroups)) {
+    program.commandsGroup(heading);
+    for (const [line, description] of Object.entries(verbs)) {
+      const [name = "", ...usage] = line.split(" ");
+      const command =
+        name === called ? inheritSettings(await loadVerb(name)) : new Command(name).usage(usage.join(" "));
+      program.addCommand(command.description(description));
+    }
   }
+  program.commandsGroup("Help:").helpCommand(true);
 }
 
 /** Sub-commands throw instead of ending the process, so that every exit code is decided in one place. */
@@ -46,13 +51,13 @@ function inheritSettings(command: Command): Command {
   return command;
 }
 
-/** A variable that is misspelled would have no effect. Those of tests and of programs in pods are no settings. */
+/** Warns about misspelled variables, which would be ignored. Variables for tests and pods are exempt. */
 function warnOfUnknownVariables(environment: NodeJS.ProcessEnv): void {
   const known = ["ORRERY_HOME", "ORRERY_CACHE", "ORRERY_OFFLINE", "ORRERY_BACKEND_URL"];
   const others = /^ORRERY_(REQUIRE_CLUSTER|CHROMIUM|SCREENSHOTS|TEST_|CONFORMANCE_)/;
   for (const name of Object.keys(environment)) {
     if (name.startsWith("ORRERY_") && !known.includes(name) && !others.test(name)) {
-      process.stderr.write(`warning: nothing reads the variable ${name}; there are ${known.join(", ")}\n`);
+      process.stderr.write(`warning: unknown variable ${name}; supported variables are ${known.join(", ")}\n`);
     }
   }
 }
@@ -79,14 +84,14 @@ try {
   process.exitCode = exitCodeOf(error);
   if (process.exitCode === exitCodes.interrupted) {
     process.stderr.write(
-      "\ninterrupted; `orrery destroy <experiment>` removes what was made so far, with results that are not collected\n",
+      "\ninterrupted; `orrery destroy <experiment>` removes the resources created so far, including uncollected results\n",
     );
   } else if (!(error instanceof CommanderError)) {
     process.stderr.write(`\norrery: ${await textOf(error)}\n`);
   }
 }
 
-/** The text that tells a user of an error; with its place in the code where nobody foresaw it. */
+/** Formats an error for the user. Unexpected errors include the stack trace. */
 async function textOf(error: unknown): Promise<string | undefined> {
   if (error instanceof InputError || error instanceof EnvironmentError || error instanceof RunFailure) {
     return error.message;
@@ -94,5 +99,5 @@ async function textOf(error: unknown): Promise<string | undefined> {
   if (!(error instanceof Error)) return String(error);
   const { isPassing } = await import("./cluster/cluster-client.ts"); // loads the client of Kubernetes, slowly
   const [reason] = error.message.split("\n", 1);
-  return isPassing(error) ? `the cluster did not answer: ${reason}. Run the command again once it does.` : error.stack;
+  return isPassing(error) ? `the cluster did not respond: ${reason}. Retry when it is reachable.` : error.stack;
 }

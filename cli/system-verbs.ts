@@ -1,4 +1,4 @@
-/** The lines of verbs.ts about commands that belong to one system. */
+/** Entries of verbs.ts for system-specific commands. */
 export const systemVerbs = {
-  "kv [options] <experiment> [command...]": "use a deployed key-value store: one command, or a prompt for many",
+  "kv [options] <experiment> [command...]": "send a command to a deployed key-value store, or open a prompt",
 };

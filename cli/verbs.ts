@@ -1,54 +1,60 @@
 import type { Command } from "commander";
 import { systemVerbs } from "./system-verbs.ts";
 
-/** Descriptions of the commands by name and arguments, in the order of the help text. */
-export const verbs: Readonly<Record<string, string>> = {
-  "run [options] <experiment...>": "deploy an experiment, run it and judge it; exit code 0 pass, 1 fail, 2 invalid",
-  "rerun [options] <run>":
-    "run the experiment of an earlier run again, with its seed and on its cluster, and say what differs",
-  "sql [options] <run...>": "ask the raw results of one run or several in SQL (DuckDB); nothing can be changed",
-  "conformance [options] <system> <url>": "check whether a server of your own can be a member of a network",
-  "up [options] <experiment...>": "deploy an experiment's network and platform, without a run",
-  "status [options] <experiment>":
-    "show the members of a deployed network: who is ready, and whom each is connected to",
-  "preview [options] <experiment...>": "show what up would change; where no cluster runs, what it would make",
-  "destroy [options] <experiment>": "destroy everything an experiment's stack made; results are kept",
-  "gc [options]": "delete networks whose ttl is over, and those that no stack has any more; lists them first",
-  "render [options] <experiment...>": "write the Kubernetes manifests of an experiment, without a cluster",
-  "results [options] [experiment]": "list runs and their verdicts",
-  "collect [options] <run>":
-    "wait for the end of a run whose command died, collect it and judge it; exit codes as for run",
-  "report [options] <run>": "make summary and report of a run again from its raw results",
-  "logs [options] <run>": "print what the members wrote in a run, by time, where the experiment kept it",
-  "compare [options] <runs...>":
-    "compare runs with a baseline; exit code 0 pass, 1 regression, 2 invalid runs, 5 more runs needed",
-  "baseline <command>":
-    "name runs that others are compared with; a baseline is a file to commit, and outlives its runs",
-  "study [options] <file>":
-    "run an experiment with every combination of values, or search the highest value that meets its objectives; a study that was interrupted goes on with the same command",
-  "bisect [options] <experiment>":
-    "find the first image version that is worse; exit code 1 found, 0 none is worse, 5 cannot be told",
-  "watch [options] [experiment]": "watch a run in progress; Ctrl-C ends the view, not the run",
-  "ui [options] [run]": "runs under way, all that are kept, and some beside each other, as pages in the browser",
-  "open [options] <page> [experiment]":
-    "open a page of a deployed experiment or of what watches it, or the report of a run",
-  "local <command>": "the embedded Kubernetes of this machine",
-  "kind <command>": "the kind cluster that --target kind makes",
-  "images <command>":
-    "the images of this project: tags are hashes of what goes in, so the same tag is the same content",
-  "doctor [options] [experiment...]": "check what this machine and a cluster target have and lack; changes nothing",
-  "new [options] [system]": "write a first experiment, with what a project needs around it; replaces no file",
-  "init [options] <experiment...>": "make the stack of an experiment with its root secret, for use with plain pulumi",
-  "env [options]": 'print the shell variables plain pulumi needs; use as eval "$(npx orrery env)"',
-  "ci <command>": "show on a pull request what it would change",
-  "schema [options]": "print the JSON Schema of experiments, for editors; with the systems that orrery.config.ts adds",
-  "crd [options]": "write CustomResourceDefinitions of Keramik's Network and Simulation: checked, not reconciled",
-  ...systemVerbs,
+/** The commands as `--help` lists them: group heading, then usage and description. */
+export const verbGroups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "Get started:": {
+    "new [options] [system]": "create a project with an example experiment",
+    "doctor [options] [experiment...]": "check this machine and the cluster target (read-only)",
+  },
+  "Run experiments:": {
+    "run [options] <experiment...>": "deploy, run and judge an experiment (exit code 0 pass, 1 fail, 2 invalid)",
+    "rerun [options] <run>": "repeat a run with the same seed and cluster, and list what differs",
+    "study [options] <file>": "sweep parameters, find the highest passing value, or search for faults (resumable)",
+    "bisect [options] <experiment>": "find the first image that regressed (exit code 0 none, 1 found, 5 inconclusive)",
+    "watch [options] [experiment]": "watch a run in progress; Ctrl-C does not stop the run",
+    "collect [options] <run>": "collect and judge a run whose command was killed (same exit codes as run)",
+  },
+  "Analyze results:": {
+    "results [options] [experiment]": "list runs and their verdicts",
+    "ui [options] [run]": "open the web UI: live runs, past runs and comparisons",
+    "report [options] <run>": "regenerate a run's summary and report from its raw results",
+    "logs [options] <run>": "print a run's member logs in time order (requires observe.logs)",
+    "sql [options] <run...>": "query raw results with DuckDB SQL (read-only)",
+    "compare [options] <runs...>":
+      "compare runs with a baseline (exit code 0 pass, 1 regression, 2 invalid runs, 5 more runs needed)",
+    "baseline <command>": "save and manage baselines for compare",
+  },
+  "Manage deployed networks:": {
+    "preview [options] <experiment...>": "show what up would create or change",
+    "up [options] <experiment...>": "deploy an experiment's network without running its workload",
+    "status [options] <experiment>": "show the readiness and connections of a network's members",
+    "open [options] <page> [experiment]": "open a network's web page, a dashboard or a run's report",
+    ...systemVerbs,
+    "destroy [options] <experiment>": "destroy a network and its data; collected results are kept",
+    "gc [options]": "list and delete expired and orphaned networks",
+  },
+  "Manage clusters and images:": {
+    "local <command>": "manage the embedded Kubernetes cluster",
+    "kind <command>": "manage the kind cluster that --target kind creates",
+    "images <command>": "list, build, push and verify images (tagged by content hash)",
+  },
+  "Integrate with other tools:": {
+    "render [options] <experiment...>": "write an experiment's Kubernetes manifests; needs no cluster",
+    "init [options] <experiment...>": "create an experiment's stack and root secret for the pulumi CLI",
+    "env [options]": 'print environment variables for the pulumi CLI: eval "$(npx orrery env)"',
+    "ci <command>": "preview deployment changes on a pull request",
+    "conformance [options] <system> <url>": "test whether your server implements a system's member protocol",
+    "schema [options]": "print the JSON Schema of experiments, including systems from orrery.config.ts",
+    "crd [options]": "print CRDs for Keramik's Network and Simulation (validation only, no controller)",
+  },
 };
 
-export const verbNames = Object.keys(verbs).map((usage) => usage.split(" ", 1).join());
+export const verbNames = Object.values(verbGroups)
+  .flatMap(Object.keys)
+  .map((usage) => usage.split(" ", 1).join());
 
-/** Loads a command from the file in `commands/` that has its name. */
+/** Loads a command from the file of the same name in `commands/`. */
 export async function loadVerb(name: string): Promise<Command> {
   const { command }: { readonly command: Command } = await import(`./commands/${name}.ts`);
   return command.name(name);

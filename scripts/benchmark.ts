@@ -87,7 +87,7 @@ async function timeSteps(): Promise<void> {
     "--results",
     resolve(results),
   );
-  const deployed = /have met, (.+) after/.exec(run.stderr)?.[1] ?? "?";
+  const deployed = /have joined, (.+) after/.exec(run.stderr)?.[1] ?? "?";
   const env = JSON.parse(orrery("orrery env", "–", "env", "--json").stdout) as NodeJS.ProcessEnv;
   timed("pulumi preview, no change", "3 s", "pulumi", ["preview", "--stack", "kv-local", "--expect-no-changes"], env);
   orrery("destroy", "15 s", "destroy", experiment);

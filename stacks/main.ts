@@ -21,7 +21,7 @@ async function readExperiment(): Promise<LoadedExperiment> {
   if (files.length === 0 || config.getSecret("rootSecret") === undefined) {
     throw new EnvironmentError(
       `Stack ${pulumi.getStack()} has no ${files.length === 0 ? "experiment" : "root secret"} in its configuration.`,
-      "Make it with: npx orrery init <experiment file>",
+      "Create it with: npx orrery init <experiment file>",
     );
   }
   const paths = files.map((file) => resolve(project, file));

@@ -22,7 +22,7 @@ export async function deployExperiment(loaded: LoadedExperiment): Promise<Output
   const config = new pulumi.Config("orrery");
   const rootSecret = config.requireSecret("rootSecret").apply((secret) => {
     if (!isRootSecret(secret)) {
-      throw new pulumi.RunError("orrery:rootSecret is not 32 bytes in hex; make the stack with `npx orrery init`");
+      throw new pulumi.RunError("orrery:rootSecret is not 32 bytes in hex; create the stack with `npx orrery init`");
     }
     return secret;
   });
@@ -58,10 +58,7 @@ function requireKnownKeys(): void {
   const keys = Object.keys(pulumi.runtime.allConfig()).filter((key) => key.startsWith("orrery:"));
   const unknown = keys.filter((key) => !known.includes(key.replace("orrery:", "")));
   if (unknown.length > 0) {
-    const fix = `There are ${known.join(", ")}. Remove it: pulumi config rm ${unknown[0]}`;
-    throw new EnvironmentError(
-      `Nothing reads ${unknown.join(", ")} in the configuration of ${pulumi.getStack()}.`,
-      fix,
-    );
+    const fix = `Supported keys are ${known.join(", ")}. Remove it: pulumi config rm ${unknown[0]}`;
+    throw new EnvironmentError(`Unknown key ${unknown.join(", ")} in the configuration of ${pulumi.getStack()}.`, fix);
   }
 }

@@ -48,8 +48,8 @@ export async function isPlaceLost({ stack, namespace, access }: DeployedPlace, c
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
     throw new EnvironmentError(
-      `Stack ${stack} is deployed to another cluster, which cannot be asked for it. ${error.what}`,
-      `Make that cluster answer. ${forgetting(stack)}`,
+      `Stack ${stack} is deployed to another cluster, which cannot be queried. ${error.what}`,
+      `Restore access to that cluster. ${forgetting(stack)}`,
       { cause: error },
     );
   }
@@ -91,10 +91,10 @@ export async function requireDeletable({
 }
 
 const forgetting = (stack: string): string =>
-  `If the cluster is gone for good: PULUMI_K8S_DELETE_UNREACHABLE=true npx orrery destroy ${stack}`;
+  `If the cluster no longer exists: PULUMI_K8S_DELETE_UNREACHABLE=true npx orrery destroy ${stack}`;
 
 function deployedElsewhere(stack: string, there: string, here: string): InputError {
-  const rule = `stack ${stack} is deployed to another cluster, that of ${there}. Chosen is that of ${here}.`;
+  const rule = `stack ${stack} is deployed to another cluster: ${there}. You selected ${here}.`;
   const fix = `Destroy it there first, with its data: \`orrery destroy ${stack}\`. Or keep it, and give the experiment another \`name:\` for this cluster.`;
   return new InputError([{ path: "", rule, fix }]);
 }
@@ -111,8 +111,8 @@ export async function requireSameCluster(place: DeployedPlace, chosen: Access): 
   before.setCurrentContext(place.access.context);
   if (isDeepStrictEqual(clusterIn(place.access), clusterIn(chosen)) || (await isPlaceLost(place, chosen))) return;
   throw new EnvironmentError(
-    `Stack ${place.stack} was deployed by ${nameOf(place.access, before)}. Pulumi would take that of ${nameOf(chosen, now)} for another cluster, and delete what is there.`,
-    "Use the first one again, or `npx orrery up`, which can change the way to a cluster.",
+    `Stack ${place.stack} was deployed with ${nameOf(place.access, before)}. Pulumi would treat ${nameOf(chosen, now)} as another cluster and delete the deployed resources.`,
+    "Use the original context, or run `npx orrery up`, which can update the connection settings.",
   );
 }
 

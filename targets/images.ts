@@ -184,7 +184,7 @@ function missingImages(names: readonly string[], takesImages: boolean): Environm
 export function notLoadable(names: readonly string[]): EnvironmentError {
   return new EnvironmentError(
     `The cluster pulls its images from a registry and cannot run images of this machine: ${names.join(", ")}.`,
-    `Push them (npx orrery images push <registry> ${names.join(" ")}) and name what that prints: ${names
+    `Push them (npx orrery images push <registry> ${names.join(" ")}) and pass the printed references: ${names
       .map((name) => `--image ${name}=<reference>`)
       .join(" ")}`,
   );

@@ -38,8 +38,8 @@ export async function ensureIngress(
   await runTask(progress, "ingress controller", deploy, { detail }).catch((error: unknown) => {
     signal?.throwIfAborted();
     throw new EnvironmentError(
-      `The ingress controller does not get ready: ${messageOf(error)}.`,
-      `kubectl --namespace ${name} describe pods says more.`,
+      `The ingress controller did not become ready: ${messageOf(error)}.`,
+      `For details: kubectl --namespace ${name} describe pods`,
       { cause: error },
     );
   });
@@ -62,7 +62,7 @@ export async function ensureIngressIfUsed(
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
     options.progress?.note(
-      `Ingress objects are not served: ${error.what} \`npx orrery open\` opens pages all the same.`,
+      `Ingress objects are not served: ${error.what} \`npx orrery open\` can still open the pages.`,
     );
   }
 }
@@ -75,7 +75,7 @@ async function rolledOut(api: AppsV1Api, signal: AbortSignal | undefined): Promi
     const isSeen = (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0);
     const wanted = spec?.replicas ?? 1;
     if (isSeen && status?.updatedReplicas === wanted && status.availableReplicas === wanted) return;
-    if (Date.now() > deadline) throw new Error(`no pod of it serves after ${deadlineMs / 1000} s`);
+    if (Date.now() > deadline) throw new Error(`no pod is ready after ${deadlineMs / 1000} s`);
     await new Promise((done) => setTimeout(done, 1000));
   }
 }

@@ -19,7 +19,7 @@ class GuardedConfig extends KubeConfig {
   #requireCluster(): void {
     if (!isStoppedCluster(this.getCurrentCluster()?.server ?? "")) return;
     throw new EnvironmentError(
-      `The local cluster of context "${this.getCurrentContext()}" does not run.`,
+      `The local cluster of context "${this.getCurrentContext()}" is not running.`,
       "`npx orrery local up` starts it.",
     );
   }
@@ -48,7 +48,7 @@ export function kubeConfigOf(connection: TargetConnection): KubeConfig {
     const known = config.getContexts().map((context) => context.name);
     throw new EnvironmentError(
       `The kubeconfig ${connection.kubeconfig} has no context "${connection.context}".`,
-      known.length === 0 ? "It names no context at all." : `It has ${known.join(", ")}.`,
+      known.length === 0 ? "It has no contexts." : `It has ${known.join(", ")}.`,
     );
   }
   config.setCurrentContext(connection.context);
@@ -77,17 +77,17 @@ function unanswered(config: KubeConfig, error: unknown): EnvironmentError {
   const cluster = `The cluster of context "${config.getCurrentContext()}"`;
   const { code, body } = error instanceof ApiException ? error : { code: 0, body: undefined };
   if (code === 401) {
-    const fix = "They may have expired: log in again, or name another context with --context.";
-    return new EnvironmentError(`${cluster} refuses the credentials of the kubeconfig.`, fix, { cause: error });
+    const fix = "They may have expired: log in again, or select another context with --context.";
+    return new EnvironmentError(`${cluster} rejected the kubeconfig's credentials.`, fix, { cause: error });
   }
   if (code === 403) {
-    const fix = "Ask for the right to read it, or use another user in the kubeconfig.";
-    return new EnvironmentError(`${cluster} refuses a request: ${messageIn(body)}.`, fix, { cause: error });
+    const fix = "Request read permission, or use another user in the kubeconfig.";
+    return new EnvironmentError(`${cluster} denied a request: ${messageIn(body)}.`, fix, { cause: error });
   }
   const server = config.getCurrentCluster()?.server ?? "an unknown address";
   return new EnvironmentError(
-    `${cluster} at ${server} does not answer: ${messageOf(error)}.`,
-    "Start it, or name another context with --context.",
+    `${cluster} at ${server} is unreachable: ${messageOf(error)}.`,
+    "Start it, or select another context with --context.",
     { cause: error },
   );
 }

@@ -49,7 +49,7 @@ function readIfPresent(path: string): { readonly path: string; readonly content:
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     throw new EnvironmentError(
       `The kubeconfig ${path} cannot be read: ${messageOf(error)}.`,
-      "Mend the file, or leave it out of KUBECONFIG.",
+      "Fix the file, or remove it from KUBECONFIG.",
       { cause: error },
     );
   }

@@ -7,17 +7,17 @@ import type { TargetModule, TargetOptionsSchema, TargetSettings } from "./module
 export const numberOption = (max: number) =>
   z
     .string()
-    .refine((text) => /^[1-9]\d*$/.test(text) && Number(text) <= max, `is not a whole number from 1 to ${max}`)
+    .refine((text) => /^[1-9]\d*$/.test(text) && Number(text) <= max, `must be an integer from 1 to ${max}`)
     .transform(Number);
 
 /** Options of targets whose clusters were set up by others. */
 export const clusterOptions = {
-  ingressClass: z.string().optional().describe("class of Ingress objects; the cluster's default"),
-  storageClass: z.string().optional().describe("class of volumes; the cluster's default"),
+  ingressClass: z.string().optional().describe("IngressClass; defaults to the cluster's"),
+  storageClass: z.string().optional().describe("StorageClass; defaults to the cluster's"),
   networkFaults: z
     .literal("chaos-mesh", { error: 'is not "chaos-mesh"' })
     .optional()
-    .describe("chaos-mesh has Chaos Mesh change links between pods; agents of Orrery's own do"),
+    .describe("chaos-mesh shapes links with Chaos Mesh; defaults to Orrery's fault agents"),
 };
 
 /** Traits of a cluster that its options name. */
@@ -36,8 +36,8 @@ export function traitsIn({
 /** Everything wrong with the settings for a target, found without a look at machine or cluster. */
 export function settingsProblems(target: string, module: TargetModule, settings: TargetSettings): Problem[] {
   const { ownContext, options } = module;
-  const fix = `Leave out --context, or leave out --target ${target} to use that context as it is.`;
-  const context = { path: "--context", rule: `target ${target} has a context of its own.`, fix };
+  const fix = `Omit --context, or omit --target ${target} to use that context directly.`;
+  const context = { path: "--context", rule: `target ${target} uses its own context.`, fix };
   return [
     ...(ownContext && settings.context !== undefined ? [context] : []),
     ...optionProblems(target, options, settings.options),
@@ -83,5 +83,5 @@ export function requireMadeWith(
   const list = (values: readonly (readonly [string, string | undefined])[]) =>
     values.map(([key, value]) => `${key}=${value || "none"}`).join(", ");
   const asked = list(others.map(([key]) => [key, given[key]]));
-  throw new EnvironmentError(`${cluster} was made with ${list(others)}; asked for is ${asked}.`, fix);
+  throw new EnvironmentError(`${cluster} was created with ${list(others)}, but you requested ${asked}.`, fix);
 }

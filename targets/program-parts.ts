@@ -75,7 +75,7 @@ export async function keptProvider(
 ): Promise<k8s.Provider> {
   const text = await readFile(kubeconfig, "utf8").catch((error: unknown) => {
     throw new EnvironmentError(
-      `The kubeconfig of the ${name} cluster is not there: ${kubeconfig}.`,
+      `The kubeconfig of the ${name} cluster does not exist: ${kubeconfig}.`,
       `\`npx orrery up <experiment> --target ${name}\` writes it.`,
       { cause: error },
     );

@@ -71,7 +71,10 @@ export async function runningCluster(target: TargetName, settings: TargetSetting
   const module = await targetModule(target);
   const found = await module.find(module.complete(settings));
   if (found === undefined) {
-    throw new EnvironmentError(`The cluster of target ${target} does not run.`, "`orrery up <experiment>` starts it.");
+    throw new EnvironmentError(
+      `The cluster of target ${target} is not running.`,
+      "`orrery up <experiment>` starts it.",
+    );
   }
   return found;
 }

@@ -67,7 +67,7 @@ export async function retainVolumes({ config, namespace }: DataPlace): Promise<v
     (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0);
   await untilTrue(
     async () => (await sets()).every(isSeen),
-    `StatefulSets in ${namespace} do not take up that they are to keep their volumes`,
+    `StatefulSets in ${namespace} have not applied the policy to retain their volumes`,
   );
   // Kubernetes lets go of the claims of members that there are, not of those that have left.
   const { items } = await core.listNamespacedPersistentVolumeClaim({ namespace });
@@ -112,7 +112,7 @@ async function releasePods(api: AppsV1Api, namespace: string, name: string): Pro
   await untilTrue(async () => {
     const { items } = await api.listNamespacedStatefulSet({ namespace, fieldSelector: `metadata.name=${name}` });
     return items.length === 0;
-  }, `StatefulSet ${name} in ${namespace} is still there, though it was deleted to let its volumes grow`);
+  }, `StatefulSet ${name} in ${namespace} still exists after it was deleted to expand its volumes`);
 }
 
 /** @throws RunFailure when Kubernetes does not get that far */
@@ -123,8 +123,8 @@ async function untilTrue(holds: () => Promise<boolean>, otherwise: string): Prom
     await delay(200);
   }
   throw new RunFailure(
-    `${otherwise}, after ${controllerLimitMs / 1000} s. The pods go on. ` +
-      "Look at the finalizers and at kube-controller-manager, then run the command again.",
+    `${otherwise}, after ${controllerLimitMs / 1000} s. The pods keep running. ` +
+      "Check the finalizers and kube-controller-manager, then run the command again.",
   );
 }
 

@@ -64,7 +64,7 @@ export async function askAgain<Answer>(
     } catch (error) {
       if (!isPassing(error) || performance.now() >= endMs) throw error;
       const [reason] = (error as Error).message.split("\n", 1);
-      if (attempt === 1) warn(`${reason}; asking again for up to ${Math.ceil(forMs / 60_000)} min`);
+      if (attempt === 1) warn(`${reason}; retrying for up to ${Math.ceil(forMs / 60_000)} min`);
     }
     await delay(pauseMs, undefined, { signal });
   }
@@ -93,7 +93,7 @@ export async function askProxied(
 ): Promise<ProxiedAnswer> {
   const server = config.getCurrentCluster()?.server;
   if (server === undefined) {
-    throw new RunFailure(`context "${config.getCurrentContext()}" names no cluster`);
+    throw new RunFailure(`context "${config.getCurrentContext()}" has no cluster`);
   }
   const proxy = `/api/v1/namespaces/${namespace}/${kind}/${name}:${port}/proxy${path}`;
   const options: RequestOptions = { method, headers: { ...headers } };
@@ -112,7 +112,7 @@ export async function askProxied(
         response.on("error", fail);
       },
     );
-    request.on("timeout", () => request.destroy(new Error("no answer within 30 s")));
+    request.on("timeout", () => request.destroy(new Error("no response within 30 s")));
     request.on("error", fail);
     request.end(body);
   });

@@ -27,7 +27,7 @@ export async function deployedNetwork(
   const outputs = await stack?.outputs();
   if (file === undefined || outputs?.namespace === undefined) {
     const rule = `the network "${network}" is not deployed: there is no stack ${name}.`;
-    const fix = "Name the Network's file too: orrery run small.yaml basic.yaml.";
+    const fix = "Pass the Network file too: orrery run small.yaml basic.yaml.";
     throw refusal("metadata.namespace", rule, fix);
   }
   session.console.info(`the Simulation runs on the deployed network ${network}`);

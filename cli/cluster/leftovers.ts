@@ -50,25 +50,25 @@ export function judgeNetwork(
   now: Date,
 ): Pick<Leftover, "why" | "stays"> | undefined {
   const stays = runs.underWay
-    ? "a run is under way"
+    ? "a run is in progress"
     : volumes > 0 && !deletesVolumes
-      ? "--volumes deletes its volumes with it"
+      ? "it has volumes; pass --volumes to delete them too"
       : undefined;
   const can = stays === undefined ? {} : { stays };
   if (expires !== undefined) {
-    return Date.parse(expires) <= now.getTime() ? { why: `its time was over at ${expires}`, ...can } : undefined;
+    return Date.parse(expires) <= now.getTime() ? { why: `its ttl expired at ${expires}`, ...can } : undefined;
   }
   const forgotten = records.flatMap((record) =>
     record === undefined || record === "deployed" ? [] : record.lastKnown,
   );
   if (records.includes("deployed")) return undefined;
   if (forgotten.length < records.length) {
-    return { why: "no stack here has made it", stays: "it may be somebody else's" };
+    return { why: "no stack on this machine created it", stays: "it may belong to another user" };
   }
   const until = new Date(Math.max(...forgotten.map((time) => time.getTime())));
-  const why = `the stack that made it has not had it since ${until.toISOString()}`;
+  const why = `the stack that created it has not tracked it since ${until.toISOString()}`;
   return runs.newest !== undefined && runs.newest.getTime() > until.getTime() + clockSkewMs
-    ? { why, stays: "a stack somewhere else has used it since then" }
+    ? { why, stays: "a stack on another machine has used it since then" }
     : { why, ...can };
 }
 
@@ -137,7 +137,7 @@ async function contents(
 /**
  * Deletes a network with all that is in its namespaces, and waits until it is gone.
  *
- * @throws RunFailure when it has changed since it was looked at, or Kubernetes does not delete it
+ * @throws RunFailure when it changed after it was listed, or Kubernetes does not delete it
  */
 export async function deleteLeftover(
   config: KubeConfig,
@@ -157,7 +157,7 @@ export async function deleteLeftover(
   } catch (error) {
     if (error instanceof RunFailure || signal.aborted) throw error;
     const changed = error instanceof ApiException && error.code === 409;
-    const reason = changed ? "it has changed since it was looked at; run the command again" : messageOf(error);
+    const reason = changed ? "it changed after it was listed; run the command again" : messageOf(error);
     throw new RunFailure(`the network ${experiment} was not deleted: ${reason}`, { cause: error });
   }
 }
@@ -172,7 +172,7 @@ async function untilGone(config: KubeConfig, namespaces: Leftover["namespaces"],
   const names = namespaces.map(({ metadata }) => metadata?.name).join(", ");
   throw new RunFailure(
     `Kubernetes has not deleted ${names} in ${deletionTimeoutMs / 60_000} minutes. ` +
-      "`kubectl describe namespace` shows what holds it.",
+      "`kubectl describe namespace` shows what blocks the deletion.",
   );
 }
 

@@ -29,7 +29,7 @@ export async function runInPod(
   const socket = await new Exec(config)
     .exec(namespace, pod, container, [...command], into("output", onOutput), into("errors"), null, false, ended.resolve)
     .catch(({ message }: { readonly message: string }) => {
-      throw new RunFailure(`${pod} takes no commands now: ${message}; try again when \`status\` shows it`);
+      throw new RunFailure(`${pod} cannot run commands: ${message}; retry when \`status\` lists it`);
     });
   socket.addEventListener("close", () => ended.resolve({})); // a crash ends the shell as well
   const { status, message } = await ended.promise;

@@ -14,17 +14,17 @@ interface BaselineOptions extends ResultsOptions {
 
 const verb = (name: string): Command =>
   new Command(name)
-    .option("--baselines <folder>", "folder of stored baselines", "baselines")
+    .option("--baselines <folder>", "baselines folder", "baselines")
     .option("--json", "print the result as JSON");
 
 /** `orrery baseline set|ls|rm`: named runs that others are compared with. */
 export const command = new Command()
   .addCommand(
     verb("set")
-      .description("store runs as a baseline, replacing one of that name; exit code 2 when one is invalid")
+      .description("save runs as a baseline, replacing any with the same name (exit code 2 if a run is invalid)")
       .argument("<name>", "name of the baseline")
       .argument("<runs...>", "experiment/run-id, run id or folder")
-      .option("-o, --results <folder>", "folder of results", "results")
+      .option("-o, --results <folder>", "results folder", "results")
       .action((name: string, runs: string[], options: BaselineOptions) =>
         set(name, runs, options, openSession(options)),
       ),
@@ -36,7 +36,7 @@ export const command = new Command()
   )
   .addCommand(
     verb("rm")
-      .description("remove a baseline; its runs stay")
+      .description("remove a baseline and keep its runs")
       .argument("<name>", "name of the baseline")
       .action((name: string, options: BaselineOptions) =>
         remove(name, resolve(options.baselines), openSession(options)),
@@ -58,7 +58,7 @@ async function set(
     for (const { record, checks } of unusable) {
       console.warn(`${record.experiment}/${record.run} cannot be a baseline: ${checks.join(", ")}`);
     }
-    console.result("nothing is stored: a baseline takes valid runs in which most operations succeeded", {
+    console.result("baseline not saved: it requires valid runs in which most operations succeeded", {
       stored: false,
     });
     process.exitCode = exitCodes.invalid;

@@ -36,17 +36,21 @@ class InvalidRuns extends Error {}
 
 /** `orrery bisect <experiment>`: which image version made it worse? */
 export const command = targetCommand()
-  .argument("<experiment>", "experiment file; its network.image is replaced")
+  .argument("<experiment>", "experiment file; each version replaces its network.image")
   .option(...setOption)
-  .requiredOption("--good <image>", "a version that is good")
-  .requiredOption("--bad <image>", "a later one that may be bad")
-  .option("--candidates <list>", "the versions between them in order: with commas, or a file with one a line")
-  .option("--runs <count>", "runs a version at first", wholeNumber, 6)
-  .option("--most-runs <count>", "runs a version at most", wholeNumber, 20)
-  .option("--metric <name>", "judge only these; fewer metrics take fewer runs", listed)
-  .option("--threshold <metric=change>", "what matters, e.g. get.latency.p99=10%", listed)
-  .option("-o, --results <folder>", "folder for results", "results")
-  .option("--destroy", "destroy the stack afterwards, unless it was deployed before")
+  .requiredOption("--good <image>", "known good version")
+  .requiredOption("--bad <image>", "later version that may have regressed")
+  .option("--candidates <list>", "versions in between, oldest first: comma-separated, or a file with one per line")
+  .option("--runs <count>", "initial number of runs per version", wholeNumber, 6)
+  .option("--most-runs <count>", "maximum number of runs per version", wholeNumber, 20)
+  .option("--metric <name>", "compare only these metrics; fewer metrics need fewer runs", listed)
+  .option(
+    "--threshold <metric=change>",
+    "smallest change that counts as a regression, e.g. get.latency.p99=10%",
+    listed,
+  )
+  .option("-o, --results <folder>", "results folder", "results")
+  .option("--destroy", "destroy the stack afterwards, unless it was already deployed")
   .action(async (file: string, options: BisectCommandOptions) => {
     const session = openSession(options);
     const versions = await versionsOf(options);
@@ -123,7 +127,7 @@ async function versionsOf({ good, bad, candidates = "" }: BisectCommandOptions):
   if (new Set(versions).size !== versions.length || from > to) {
     throw refusal(
       "--candidates",
-      `a version is there twice, or the bad one comes first: ${versions.join(", ")}.`,
+      `a version is listed twice, or the bad version comes first: ${versions.join(", ")}.`,
       "List each version once, from --good to --bad.",
     );
   }
@@ -132,7 +136,11 @@ async function versionsOf({ good, bad, candidates = "" }: BisectCommandOptions):
 
 async function readList(file: string): Promise<string> {
   return await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
-    throw refusal("--candidates", `${file} cannot be read (${error.code}).`, "Name a file, or list versions.");
+    throw refusal(
+      "--candidates",
+      `${file} cannot be read (${error.code}).`,
+      "Pass a readable file or a comma-separated list of versions.",
+    );
   });
 }
 
@@ -148,10 +156,10 @@ function resultText({ outcome, among }: BisectResult, { good, bad }: BisectComma
     case "found":
       return `${among[0]} is the first bad version`;
     case "narrowed":
-      return `the first bad version is one of ${among.join(", ")}; they could not be told from ${good} with these runs: allow more with --most-runs, or judge fewer metrics with --metric`;
+      return `the first bad version is one of ${among.join(", ")}; they could not be distinguished from ${good} with these runs: raise --most-runs, or compare fewer metrics with --metric`;
     case "none":
-      return `${bad} is no worse than ${good}: there is nothing to find`;
+      return `${bad} is no worse than ${good}: no regression found`;
     case "inconclusive":
-      return `${bad} could not be told from ${good} with these runs: allow more with --most-runs, or judge fewer metrics with --metric`;
+      return `${bad} could not be distinguished from ${good} with these runs: raise --most-runs, or compare fewer metrics with --metric`;
   }
 }

@@ -41,14 +41,12 @@ interface CommentOptions extends CommonOptions {
 const folder = relative(projectFolder, process.cwd()).startsWith("..") ? process.cwd() : projectFolder;
 
 const preview = targetCommand("preview")
-  .description(
-    "compare every stack on every target, or the chosen one, with what it is at the base commit; needs no secret",
-  )
-  .argument("[experiments...]", "experiment files; all of examples/ when none is named")
-  .requiredOption("-b, --base <ref>", "branch, tag or commit the change goes to")
-  .option("--engine", "ask Pulumi and the cluster of the chosen target instead")
-  .option("-o, --output <folder>", "folder to write preview.json and preview.md into")
-  .option("--summary <file>", "file the text is added to, such as $GITHUB_STEP_SUMMARY")
+  .description("diff each stack against the base commit, on all targets or the selected one; needs no credentials")
+  .argument("[experiments...]", "experiment files (default: all in examples/)")
+  .requiredOption("-b, --base <ref>", "base branch, tag or commit")
+  .option("--engine", "run `pulumi preview` against the selected target's cluster instead")
+  .option("-o, --output <folder>", "output folder for preview.json and preview.md")
+  .option("--summary <file>", "append the preview to this file, such as $GITHUB_STEP_SUMMARY")
   .action(async (files: string[], options: PreviewOptions) => {
     const session = openSession(options);
     const changes = await changesSince(folder, options.base);
@@ -77,11 +75,11 @@ const preview = targetCommand("preview")
   });
 
 const graphs = new Command("graphs")
-  .description("print every resource of some stacks; previews ask this of the code at the base commit")
+  .description("print the resources of stacks; `ci preview` runs this at the base commit")
   .argument("[experiments...]", "experiment files")
-  .requiredOption("--targets <names>", "targets, separated by commas")
-  .option("--cluster", "add the stack that makes a cluster on EKS", false)
-  .option("--json", "print them as JSON")
+  .requiredOption("--targets <names>", "comma-separated targets")
+  .option("--cluster", "include the stack that creates the EKS cluster", false)
+  .option("--json", "print the result as JSON")
   .action(async (files: string[], options: CommonOptions & { targets: string; cluster: boolean }) => {
     const request = {
       experiments: files.map(inFolder),
@@ -132,11 +130,11 @@ async function askEngine(
 }
 
 const comment = new Command("comment")
-  .description("post a preview on its pull request; for the job that workflow_run starts")
-  .argument("<preview>", "preview.json of the job that ran the pull request's code")
-  .option("--event <file>", "payload of the event", process.env.GITHUB_EVENT_PATH)
+  .description("post a preview as a pull request comment; use in a workflow_run job")
+  .argument("<preview>", "preview.json from the job that ran the pull request's code")
+  .option("--event <file>", "GitHub event payload", process.env.GITHUB_EVENT_PATH)
   .option("--author <login>", "login whose comment is updated", "github-actions[bot]")
-  .option("--json", "print what was done as JSON")
+  .option("--json", "print the result as JSON")
   .action(async (file: string, options: CommentOptions) => {
     const session = openSession(options);
     const preview = previewSchema.safeParse(await readJson(file));
@@ -184,7 +182,7 @@ async function readJson(file: string): Promise<unknown> {
 
 function required(value: string | undefined, name: string): string {
   if (value === undefined || value === "") {
-    throw new EnvironmentError(`${name} is not set.`, "Run this in a job of GitHub Actions, or set it.");
+    throw new EnvironmentError(`${name} is not set.`, "Run this in a GitHub Actions job, or set it.");
   }
   return value;
 }

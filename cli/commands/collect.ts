@@ -5,8 +5,8 @@ import { openSession, type ResultsOptions, targetCommand } from "../terminal/ses
 
 /** `orrery collect <run>`: the results of a run whose command died. */
 export const command = targetCommand()
-  .argument("<run>", "experiment/run-id, or an experiment for its newest run that was not collected")
-  .option("-o, --results <folder>", "folder for results", "results")
+  .argument("<run>", "experiment/run-id, or an experiment name for its latest uncollected run")
+  .option("-o, --results <folder>", "results folder", "results")
   .action(async (argument: string, options: ResultsOptions) => {
     const session = openSession(options);
     const results = resolve(options.results);
@@ -20,7 +20,7 @@ export const command = targetCommand()
     session.console.settle();
     if (outcome === undefined) {
       await forgetUncollected(results, loaded, run);
-      const rule = "the network knows nothing of this run: it never began, or later runs took its place.";
+      const rule = "the conductor has no record of this run: it never started, or later runs replaced it.";
       throw refusal(`${loaded.experiment.name}/${run}`, rule, "Run it again.");
     }
     announce(outcome, session.console);

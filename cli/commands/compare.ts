@@ -32,23 +32,20 @@ const comparisonExitCodes: Readonly<Record<ComparisonOutcome, number>> = {
 
 /** `orrery compare <baseline> <candidate>`: has anything become worse, by as much as matters? */
 export const command = new Command()
-  .argument(
-    "<runs...>",
-    "baseline, then candidate: each a run, several with commas between, a stored baseline or a study",
-  )
-  .option("-b, --baseline <runs>", "the baseline; every argument is then a run of the candidate", listed)
+  .argument("<runs...>", "baseline, then candidate; each is a run, comma-separated runs, a saved baseline or a study")
+  .option("-b, --baseline <runs>", "baseline runs; all arguments are then candidate runs", listed)
   .option(
     "--threshold <metric=change>",
-    "what matters, e.g. get.latency.p99=10%, *.rate=2%, success_ratio=0.5pp",
+    "smallest change that counts as a regression, e.g. get.latency.p99=10%, *.rate=2%, success_ratio=0.5pp",
     listed,
   )
-  .option("--metric <name>", "judge only these; * stands for any part of a name", listed)
-  .option("--allow <condition>", "compare although the runs differ in it, e.g. network.replicas", listed)
-  .option("--leave-out-invalid", "go on without invalid runs")
-  .option("--markdown <file>", "write the comparison as Markdown too")
-  .option("--output <file>", "where comparison.json goes, instead of the candidate's newest run folder")
-  .option("-o, --results <folder>", "folder of results", "results")
-  .option("--baselines <folder>", "folder of stored baselines", "baselines")
+  .option("--metric <name>", "compare only these metrics; * is a wildcard", listed)
+  .option("--allow <condition>", "allow the runs to differ in this setting, e.g. network.replicas", listed)
+  .option("--leave-out-invalid", "skip invalid runs")
+  .option("--markdown <file>", "also write the comparison as Markdown")
+  .option("--output <file>", "path of comparison.json (default: in the candidate's latest run folder)")
+  .option("-o, --results <folder>", "results folder", "results")
+  .option("--baselines <folder>", "baselines folder", "baselines")
   .option("--json", "print the comparison as JSON")
   .action(async (runs: string[], options: CompareCommandOptions) => {
     const session = openSession(options);
@@ -99,8 +96,8 @@ function sidesOf(
   if (first === undefined || second === undefined || runs.length > 2) {
     throw refusal(
       runs.join(" "),
-      `${runs.length === 1 ? "one argument says not" : `${runs.length} arguments say not`} which runs are the baseline.`,
-      "Write two, with commas between several runs (a,b,c d,e,f), or name the baseline: --baseline <runs> <run...>",
+      `expected two arguments, baseline and candidate, but got ${runs.length}.`,
+      "Separate the runs of each side with commas (a,b,c d,e,f), or use --baseline <runs> <run...>",
     );
   }
   return [[first], [second]];

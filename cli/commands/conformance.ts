@@ -10,7 +10,7 @@ import { type CommonOptions, openSession, type Session, setOption } from "../ter
  * an experiment says of it.
  */
 export const command = new Command()
-  .argument("<system>", "the network's system, or the file of an experiment that describes requests")
+  .argument("<system>", "system name, or an experiment file that defines requests")
   .argument("<url>", "base URL of the server, e.g. http://localhost:7070")
   .option(...setOption)
   .option("--json", "print the findings as JSON")
@@ -26,7 +26,7 @@ export const command = new Command()
     );
     session.console.result(lines.join("\n"), findings);
     const broken = findings.filter(({ problem }) => problem !== undefined).length;
-    if (broken > 0) throw new RunFailure(`${url} breaks ${broken} of ${findings.length} rules.`);
+    if (broken > 0) throw new RunFailure(`${url} violates ${broken} of ${findings.length} rules.`);
   });
 
 /** The system of an experiment, and what its runs say of the network. */

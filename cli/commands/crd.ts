@@ -10,11 +10,11 @@ interface CrdOptions extends CommonOptions {
 /** `orrery crd`: what makes an API server check Keramik's resources. */
 export const command = new Command()
   .addOption(
-    new Option("--spelling <name>", "today's fields, those of Keramik's first README, or either")
+    new Option("--spelling <name>", "field names to accept: current, those of Keramik's first README, or both")
       .choices(spellings)
       .default("both"),
   )
-  .option("--json", "print them as JSON")
+  .option("--json", "print the result as JSON")
   .action((options: CrdOptions) => {
     const definitions = customResourceDefinitions(options.spelling);
     const yaml = definitions.map((definition) => stringify(definition, { aliasDuplicateObjects: false })).join("---\n");

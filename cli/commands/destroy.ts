@@ -8,7 +8,7 @@ interface DestroyOptions extends CommonOptions {
 /** `orrery destroy <experiment or stack>`. */
 export const command = deployedCommand()
   .argument("<experiment>", deployedArgument)
-  .option("--remove", "forget the stack and its configuration too")
+  .option("--remove", "also remove the stack and its configuration")
   .action(async (argument: string, options: DestroyOptions) => {
     const session = openSession(options);
     const stack = await findStack(argument, options, session);

@@ -17,13 +17,13 @@ const marks = { ok: styleText("green", "ok  "), warn: styleText("yellow", "warn"
 
 /** `orrery doctor`: what this machine has and lacks, changing nothing. */
 export const command = targetCommand()
-  .argument("[experiment...]", "experiment file: also whether it will fit into the cluster")
+  .argument("[experiment...]", "experiment file; also runs its preflight checks against the cluster")
   .option(...setOption)
   .action(async (files: string[], options: CommonOptions) => {
     const session = openSession(options);
     if (files.length === 0 && options.set !== undefined) {
-      const fix = "Name an experiment's file.";
-      throw refusal("--set", "there is no file whose fields it could change.", fix);
+      const fix = "Pass one, or omit --set.";
+      throw refusal("--set", "requires an experiment file.", fix);
     }
     const loaded = files.length === 0 ? undefined : await readExperiment(files, session, options);
     const chosen =
@@ -70,11 +70,11 @@ async function clusterChecks(
       const possible = await possibleFaultChecks(chosen, connection);
       return [...checks, ...possible.filter((one) => checks.every(({ name }) => name !== one.name))];
     }
-    const open = experiment === undefined ? "it can take network faults" : `${experiment.name} fits`;
-    console.info(`no ${chosen.name} cluster runs yet: whether ${open} is checked by up and run`);
+    const open = experiment === undefined ? "it supports network faults" : `${experiment.name} fits`;
+    console.info(`no ${chosen.name} cluster is running yet: \`up\` and \`run\` will check whether ${open}`);
     return [];
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
-    return [{ name: "fit", status: "fail", found: error.what, needed: "a cluster that answers", fix: error.fix }];
+    return [{ name: "fit", status: "fail", found: error.what, needed: "a reachable cluster", fix: error.fix }];
   }
 }

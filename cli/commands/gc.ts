@@ -15,16 +15,16 @@ interface CleanupOptions extends CommonOptions {
 
 /** `orrery gc`: what was left behind on a cluster. */
 export const command = targetCommand()
-  .option("--dry-run", "only list them")
-  .option("--volumes", "also those that have volumes, with their data and results that were not collected")
-  .option("--yes", "delete them without a question")
+  .option("--dry-run", "list the networks without deleting them")
+  .option("--volumes", "also delete networks that have volumes, including their data and uncollected results")
+  .option("--yes", "delete without asking for confirmation")
   .action(async (options: CleanupOptions) => {
     const session = openSession(options);
     const { console, signals } = session;
     const { name, module, settings } = await chooseTarget(options);
     const connection = await module.find(settings);
     if (connection === undefined) {
-      console.result(`no ${name} cluster runs, so nothing is left on one`, { found: [], deleted: [] });
+      console.result(`no ${name} cluster is running, so there is nothing to delete`, { found: [], deleted: [] });
       return;
     }
     const config = kubeConfigOf(connection);
@@ -40,7 +40,8 @@ export const command = targetCommand()
     }
     console.settle();
     const names = deleted.map(({ experiment }) => experiment);
-    const text = found.length === 0 ? "nothing was left behind" : `deleted: ${names.join(", ") || "nothing"}`;
+    const text =
+      found.length === 0 ? "no expired or orphaned networks found" : `deleted: ${names.join(", ") || "nothing"}`;
     const shown = found.map(({ namespaces, ...rest }) => ({
       ...rest,
       namespaces: namespaces.map(({ metadata }) => metadata?.name),
@@ -49,7 +50,7 @@ export const command = targetCommand()
   });
 
 const describe = ({ experiment, why, volumes, stays }: Leftover): string =>
-  `${experiment}: ${why}; volumes: ${volumes}. ${stays === undefined ? "It can be deleted." : `It stays: ${stays}.`}`;
+  `${experiment}: ${why}; volumes: ${volumes}. ${stays === undefined ? "It can be deleted." : `It is kept: ${stays}.`}`;
 
 /** Asks whoever sits at the terminal. Scripts have to say `--yes`. */
 async function asks({ console, signals }: Session): Promise<boolean> {
@@ -59,7 +60,9 @@ async function asks({ console, signals }: Session): Promise<boolean> {
   }
   const prompt = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    return /^y(es)?$/i.test(await prompt.question("Delete what can be? [y/N] ", { signal: signals.command }));
+    return /^y(es)?$/i.test(
+      await prompt.question("Delete these networks, except those that are kept? [y/N] ", { signal: signals.command }),
+    );
   } finally {
     prompt.close();
   }

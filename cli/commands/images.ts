@@ -27,27 +27,25 @@ interface OutputFlags extends CommonOptions {
 const verb = (name: string, description: string): Command =>
   new Command(name).description(description).option("--json", "print the result as JSON");
 
-const namesArgument = ["[names...]", "names of images; all that pods of experiments run when none is named"] as const;
+const namesArgument = ["[names...]", "image names (default: all images that experiments use)"] as const;
 
 const registryVerb = (name: string, description: string): Command =>
   verb(name, description)
     .argument("<registry>", "host and path, e.g. ghcr.io/example/orrery")
     .argument(...namesArgument)
-    .option("--insecure", "the registry speaks plain HTTP or has a certificate nobody knows");
+    .option("--insecure", "allow plain HTTP or an untrusted certificate");
 
-const list = verb("ls", "list them, with what stands in their place where images can be pulled").action(
-  async (options: CommonOptions) => {
-    const references = await imageReferences(OrreryHome.fromEnvironment(), Object.keys(images) as ImageName[]);
-    const rows = Object.entries<ImageSpec>(images).map(([name, { description, upstream }]) => {
-      return { name, description, reference: references.get(name), upstream: upstream ?? null };
-    });
-    const width = Math.max(...rows.map(({ name }) => name.length));
-    const lines = rows.map(({ name, description, reference }) => `${name.padEnd(width)}  ${reference}  ${description}`);
-    openSession(options).console.result(lines.join("\n"), rows);
-  },
-);
+const list = verb("ls", "list the images and their upstream substitutes").action(async (options: CommonOptions) => {
+  const references = await imageReferences(OrreryHome.fromEnvironment(), Object.keys(images) as ImageName[]);
+  const rows = Object.entries<ImageSpec>(images).map(([name, { description, upstream }]) => {
+    return { name, description, reference: references.get(name), upstream: upstream ?? null };
+  });
+  const width = Math.max(...rows.map(({ name }) => name.length));
+  const lines = rows.map(({ name, description, reference }) => `${name.padEnd(width)}  ${reference}  ${description}`);
+  openSession(options).console.result(lines.join("\n"), rows);
+});
 
-const build = verb("build", "build those that are not there yet")
+const build = verb("build", "build missing images")
   .argument(...namesArgument)
   .action(async (names: string[], options: CommonOptions) => {
     const session = openSession(options);
@@ -69,7 +67,7 @@ const build = verb("build", "build those that are not there yet")
   });
 
 const load = targetCommand("load")
-  .description("build them and bring them to the nodes of a cluster that runs")
+  .description("build images and load them onto the nodes of a running cluster")
   .argument(...namesArgument)
   .action(async (names: string[], options: CommonOptions) => {
     const session = openSession(options);
@@ -79,9 +77,9 @@ const load = targetCommand("load")
     session.console.result(loaded.map(({ reference }) => reference).join("\n"), loaded);
   });
 
-const bill = verb("sbom", "build them and write what is in them: a CycloneDX document for each")
+const bill = verb("sbom", "build images and write a CycloneDX SBOM for each")
   .argument(...namesArgument)
-  .option("-o, --output <folder>", "where to write <image>.cdx.json", ".")
+  .option("-o, --output <folder>", "output folder for <image>.cdx.json", ".")
   .action(async (names: string[], options: OutputFlags) => {
     const session = openSession(options);
     const { built, home } = await buildAll(knownNames(names), session);
@@ -98,7 +96,7 @@ const bill = verb("sbom", "build them and write what is in them: a CycloneDX doc
 
 const context = verb("context", "write build contexts for Docker and BuildKit, with a Containerfile in each")
   .argument(...namesArgument)
-  .requiredOption("-o, --output <folder>", "where to write them; what lies there under their names is replaced")
+  .requiredOption("-o, --output <folder>", "output folder; existing contexts with the same names are replaced")
   .action(async (names: string[], options: OutputFlags) => {
     const session = openSession(options);
     const home = OrreryHome.fromEnvironment();
@@ -108,7 +106,7 @@ const context = verb("context", "write build contexts for Docker and BuildKit, w
     session.console.result(list.map(({ name, tag }) => `${join(options.output, name)}  ${tag}`).join("\n"), list);
   });
 
-const push = registryVerb("push", "build them and copy them to a registry; prints what to give to --image").action(
+const push = registryVerb("push", "build images, push them to a registry and print the values for --image").action(
   async (prefix: string, names: string[], options: RegistryFlags) => {
     const session = openSession(options);
     const pushed = await pushAll(knownNames(names), registryOf(prefix, options), session);
@@ -117,7 +115,7 @@ const push = registryVerb("push", "build them and copy them to a registry; print
   },
 );
 
-const verify = registryVerb("verify", "tell whether a registry holds what these sources make").action(
+const verify = registryVerb("verify", "check that a registry has the images built from these sources").action(
   async (prefix: string, names: string[], options: RegistryFlags) => {
     const session = openSession(options);
     const registry = registryOf(prefix, options);
@@ -165,7 +163,7 @@ function knownNames(names: readonly string[]): ImageName[] {
 
 function registryOf(prefix: string, { insecure }: RegistryFlags): Registry {
   if (!/^[a-z0-9.-]+(:\d+)?(\/[a-z0-9._/-]+)?$/.test(prefix)) {
-    throw refusal(prefix, "is no place in a registry.", "Write host and path, e.g. ghcr.io/example/orrery.");
+    throw refusal(prefix, "is not a valid registry path.", "Write host and path, e.g. ghcr.io/example/orrery.");
   }
   return { prefix: prefix.replace(/\/$/, ""), insecure: insecure === true };
 }

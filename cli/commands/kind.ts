@@ -24,14 +24,14 @@ const verb = (name: string, description: string, action: (cluster: string, sessi
 /** `orrery kind down|status`: the cluster that `--target kind` made. */
 export const command = new Command()
   .addCommand(
-    verb("down", "delete it and everything in it", async (cluster, session) => {
+    verb("down", "delete the cluster and all its data", async (cluster, session) => {
       const { context } = await kindContext(workOptions(session));
       await deleteCluster(context, cluster);
-      session.console.result(`the kind cluster ${cluster} is gone`, { cluster, state: "absent" });
+      session.console.result(`the kind cluster ${cluster} is deleted`, { cluster, state: "absent" });
     }),
   )
   .addCommand(
-    verb("status", "say whether it runs", async (cluster, session) => {
+    verb("status", "show whether the cluster is running", async (cluster, session) => {
       const found = await kindState(cluster);
       const detail = found.state === "broken" ? ` (${found.detail})` : "";
       session.console.result(`kind cluster ${cluster}: ${found.state}${detail}`, { cluster, ...found });

@@ -15,7 +15,7 @@ const retryMs = { waits: 5_000, later: 120_000 };
 /** `orrery kv <experiment> [command...]`: reads and writes keys of a deployed store, in words or at a prompt. */
 export const command = deployedCommand()
   .argument("<experiment>", deployedArgument)
-  .argument("[command...]", "a command; without one they are read line by line")
+  .argument("[command...]", "command to run; if omitted, commands are read from standard input")
   .addHelpText("after", `\nCommands:\n${helpText().replaceAll(/^/gm, "  ")}`)
   .action(async (experiment: string, words: string[], options: CommonOptions) => {
     const { console, signals } = openSession(options);
@@ -34,7 +34,7 @@ export const command = deployedCommand()
       }
       const { stdin: input, stdout: output, stderr: errors } = process;
       const terminal = input.isTTY && output.isTTY;
-      if (terminal) console.info(`${pods.namespace}; \`help\` lists the commands, Ctrl-D ends`);
+      if (terminal) console.info(`${pods.namespace}; \`help\` lists the commands, Ctrl-D exits`);
       const failed = await readCommands(
         { input, output, errors, terminal, words: commandNames, signal: signals.command },
         async (command, { waits, ...call }) => {

@@ -16,7 +16,7 @@ const verb = (name: string, description: string, action: (home: OrreryHome, sess
 /** `orrery local up|down|status|reset`: the embedded cluster. */
 export const command = new Command()
   .addCommand(
-    verb("up", "start it, making its tools first where they are missing", async (home, session) => {
+    verb("up", "start the cluster, installing missing tools first", async (home, session) => {
       const options = workOptions(session);
       const cluster = await clusterUp(home, options);
       const { serveIngresses } = await import("../../local/connection.ts");
@@ -25,21 +25,21 @@ export const command = new Command()
     }),
   )
   .addCommand(
-    verb("down", "stop it; what is in it is kept", async (home, session) => {
+    verb("down", "stop the cluster and keep its data", async (home, session) => {
       await clusterDown(home, { progress: session.console.progress });
       session.console.result("the local cluster is stopped", { state: "stopped" });
     }),
   )
   .addCommand(
-    verb("status", "say whether it runs", async (home, session) => {
+    verb("status", "show whether the cluster is running", async (home, session) => {
       const cluster = await clusterStatus(home);
       session.console.result(describe(cluster), cluster);
     }),
   )
   .addCommand(
-    verb("reset", "stop it and delete everything in it; tools and images are kept", async (home, session) => {
+    verb("reset", "stop the cluster and delete its data; tools and images are kept", async (home, session) => {
       await clusterReset(home, { progress: session.console.progress });
-      session.console.result("the local cluster is gone", { state: "absent" });
+      session.console.result("the local cluster is deleted", { state: "absent" });
     }),
   );
 

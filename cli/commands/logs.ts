@@ -10,8 +10,8 @@ import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
 /** `orrery logs <run>`: what the members wrote in a run, by time. */
 export const command = new Command()
-  .argument("<run>", "experiment/run-id, or an experiment for its newest run")
-  .option("-o, --results <folder>", "folder of results", "results")
+  .argument("<run>", "experiment/run-id, or an experiment name for its latest run")
+  .option("-o, --results <folder>", "results folder", "results")
   .option("--json", "print the lines as JSON")
   .action(async (argument: string, options: ResultsOptions) => {
     const { console } = openSession(options);
@@ -35,7 +35,7 @@ async function linesOf(folder: string): Promise<LogLine[]> {
     return lines.sort((first, second) => first.atMs - second.atMs);
   } catch (error) {
     if (!(error instanceof Error && "code" in error && error.code === "ENOENT")) throw error;
-    const fix = "Write observe: {logs: true} into the experiment, and run it again.";
-    throw refusal(folder, "the run has kept no lines of its members.", fix);
+    const fix = "Set observe: {logs: true} in the experiment and run it again.";
+    throw refusal(folder, "the run has no member logs.", fix);
   }
 }

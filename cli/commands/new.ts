@@ -26,9 +26,9 @@ const builtIn = () => systemNames().filter((name) => packageOf(name) === undefin
 
 /** `orrery new [system]`: a first experiment, and what a project needs around it. */
 export const command = new Command()
-  .argument("[system]", `the network: ${builtIn().join(", ")}`, firstSystem)
+  .argument("[system]", `system under test: ${builtIn().join(", ")}`, firstSystem)
   .option("--workflow", "add a GitHub workflow that previews what a pull request changes")
-  .option("--json", "print the names of the files as JSON")
+  .option("--json", "print the file names as JSON")
   .action(async (system: string, options: NewOptions) => {
     const { console } = openSession(options);
     if (!builtIn().some((name) => name === system)) {
@@ -59,10 +59,10 @@ export const command = new Command()
 
 /** @throws InputError when one of the files is there */
 function refuseToReplace(files: readonly string[]): void {
-  const fix = "Remove or rename it, or give the command in another folder.";
+  const fix = "Remove or rename it, or run the command in another folder.";
   const problems = files
     .filter((file) => existsSync(file))
-    .map((file) => ({ path: relative(process.cwd(), file), rule: "it is there already, and is not replaced.", fix }));
+    .map((file) => ({ path: relative(process.cwd(), file), rule: "already exists and will not be overwritten.", fix }));
   if (problems.length > 0) throw new InputError(problems);
 }
 

@@ -40,11 +40,11 @@ const pages = new Map([...observed, ...ofNetworks].map((page) => [page.name, pag
 
 /** `orrery open <page> [experiment]`: a page of an experiment or of what watches it, or a run's report. */
 export const command = deployedCommand()
-  .addArgument(new Argument("<page>", "what to open").choices([...pages.keys(), "report"]))
-  .argument("[experiment]", `${deployedArgument}; needed when several are deployed. For report: experiment/run-id`)
-  .option("-o, --results <folder>", "folder of results, for report", "results")
-  .option("-p, --port <number>", "port of this machine to serve the page on", "0")
-  .option("--no-browser", "only print the address")
+  .addArgument(new Argument("<page>", "page to open").choices([...pages.keys(), "report"]))
+  .argument("[experiment]", `${deployedArgument}; required if several are deployed. For report: experiment/run-id`)
+  .option("-o, --results <folder>", "results folder, for `open report`", "results")
+  .option("-p, --port <number>", "local port to listen on; 0 picks a free port", "0")
+  .option("--no-browser", "print the URL without opening a browser")
   .action(async (name: string, experiment: string | undefined, options: OpenOptions) => {
     const session = openSession(options);
     const page = pages.get(name);
@@ -55,7 +55,7 @@ export const command = deployedCommand()
 
 async function openReport(run: string | undefined, options: OpenOptions, { console }: Session): Promise<void> {
   if (run === undefined) {
-    throw refusal("report", "which run is not said.", "Write `orrery open report <experiment>[/<run-id>]`.");
+    throw refusal("report", "no run was specified.", "Write `orrery open report <experiment>[/<run-id>]`.");
   }
   const { judge } = await import("../stages/judge/judge.ts"); // loads slowly
   const { reports } = await judge(await findRun(resolve(options.results), run));
@@ -83,13 +83,13 @@ async function openPage(
   }
   const pod = await readyPod(config, page, namespace);
   const forwarding = await forwardPort(config, pod, portOf(options), (reason) =>
-    console.warn(`a connection to ${pod.pod} broke off: ${reason}`),
+    console.warn(`lost a connection to ${pod.pod}: ${reason}`),
   );
   try {
     const address = page.name === "jaeger" ? await jaegerAddress(forwarding.url, console) : forwarding.url;
     console.result(address, { url: address, namespace });
     if (options.browser && console.terminal) openInBrowser(address, console);
-    console.info("Ctrl-C ends it");
+    console.info("press Ctrl-C to stop");
     if (!signals.command.aborted) await once(signals.command, "abort");
   } finally {
     await forwarding.close();
@@ -119,24 +119,24 @@ async function namespaceWith(config: KubeConfig, { name, setting }: Page, experi
   if (items.length === 1 && only?.metadata?.namespace !== undefined) return only.metadata.namespace;
   if (items.length > 1) {
     const names = items.map(({ metadata }) => metadata?.labels?.[instanceLabel]).join(", ");
-    throw refusal(name, `several experiments have ${name}.`, `Add the name of one: ${names}.`);
+    throw refusal(name, `several experiments have ${name}.`, `Specify one of them: ${names}.`);
   }
   const whose =
-    experiment === undefined ? "No experiment that is deployed" : `Experiment "${experiment}" is not deployed, or`;
-  throw refusal(name, `${whose} has no ${name}.`, `Set ${setting} in its file and deploy it with \`orrery up\`.`);
+    experiment === undefined ? "The deployed experiments have" : `Experiment "${experiment}" is not deployed, or has`;
+  throw refusal(name, `${whose} no ${name}.`, `Set ${setting} in its file and deploy it with \`orrery up\`.`);
 }
 
 function portOf({ port }: OpenOptions): number {
   const number = Number(port);
   if (Number.isInteger(number) && number >= 0 && number <= 65_535) return number;
-  throw refusal("--port", `${port} is no port.`, "Write a number from 0 (any) to 65535.");
+  throw refusal("--port", `${port} is not a valid port.`, "Use a number from 0 (any free port) to 65535.");
 }
 
 /** Jaeger's address: its page or, where the program was built without one, what can be asked. */
 async function jaegerAddress(url: string, console: Session["console"]): Promise<string> {
   const page = await (await fetch(`${url}/`)).text();
   if (!page.includes("placeholder for the Jaeger UI")) return url;
-  console.info("this Jaeger was built from its Go module, which comes without pages; its query API answers, and the");
+  console.info("this Jaeger was built from its Go module, which has no web UI; its query API works, and the");
   console.info("traces of a run are kept in its folder as traces.json");
   return `${url}/api/traces?service=orrery-driver&limit=20`;
 }

@@ -24,7 +24,7 @@ export const command = deploymentCommand().action(async (files: string[], given:
   });
   if (connection === undefined) {
     session.console.info(
-      `no ${chosen.name} cluster runs: this is the whole plan, not a difference (orrery up starts one)`,
+      `no ${chosen.name} cluster is running: showing the full plan instead of a diff (orrery up starts one)`,
     );
     const resources = await wholePlan(chosen, loaded);
     session.console.result(planText(resources), { cluster: false, resources });

@@ -41,11 +41,11 @@ interface RenderOptions extends CommonOptions {
 export const command = targetCommand()
   .argument(...filesArgument)
   .option(...setOption)
-  .addOption(new Option("-a, --as <format>", "what to write").choices(formats).default("yaml"))
-  .option("-o, --output <folder>", "folder to write kustomize files into")
+  .addOption(new Option("-a, --as <format>", "output format").choices(formats).default("yaml"))
+  .option("-o, --output <folder>", "output folder for kustomize files")
   .option(
     "--root-secret <file>",
-    "write secret values too: keys are derived from what is in this file, which is made when it is not there",
+    "include secret values, with keys derived from this file; the file is created if missing",
   )
   .option("--repository <url>", "pulumi-operator: Git repository that holds this project")
   .option("--branch <name>", "pulumi-operator: branch to follow", "main")
@@ -78,7 +78,7 @@ function warnOfIdleOptions({ output, rootSecret, repository, as }: RenderOptions
   ];
   for (const [flag, value, formats] of uses) {
     if (value === undefined || formats.includes(as)) continue;
-    console.warn(`${flag}: it is for --as ${formats.join(" and ")}, and changes nothing here`);
+    console.warn(`${flag}: ignored; it applies only to --as ${formats.join(" and ")}`);
   }
 }
 
@@ -104,12 +104,12 @@ async function readRootSecret(file: string): Promise<string> {
     },
   );
   if (isRootSecret(text)) return text;
-  const fix = "Name another file; a new one is made.";
+  const fix = "Pass another path; a missing file is created.";
   throw refusal("--root-secret", `${file} does not hold 32 bytes in hex.`, fix);
 }
 
 async function writeKustomization(experiment: Experiment, options: RenderOptions, session: Session): Promise<void> {
-  const output = resolve(required(options.output, "--output", "Name the folder to write into."));
+  const output = resolve(required(options.output, "--output", "Specify the output folder."));
   const { resources, secrets } = await graphOf(experiment, options, session);
   const files = kustomization(resources, secrets);
   for (const { path, text } of files) {
@@ -128,12 +128,12 @@ async function stackOf(loaded: LoadedExperiment, options: RenderOptions): Promis
   const { name, module, settings } = await chooseTarget(options, false);
   if (name !== "context" || settings.context !== undefined) {
     const rule = "the operator deploys to the cluster it runs in.";
-    throw refusal("--as pulumi-operator", rule, "Leave out --target and --context.");
+    throw refusal("--as pulumi-operator", rule, "Omit --target and --context.");
   }
   await requireImages(module, settings, imagesOf(experiment, true));
   return operatorStack({
     stack: `${experiment.name}-in-cluster`,
-    repository: required(options.repository, "--repository", "Name the repository the operator clones."),
+    repository: required(options.repository, "--repository", "Specify the repository for the operator to clone."),
     branch: options.branch,
     namespace: options.namespace,
     config: {
@@ -147,7 +147,7 @@ async function stackOf(loaded: LoadedExperiment, options: RenderOptions): Promis
 
 function required(value: string | undefined, option: string, fix: string): string {
   if (value === undefined) {
-    throw refusal(option, "is needed for this format.", fix);
+    throw refusal(option, "is required for this format.", fix);
   }
   return value;
 }

@@ -20,16 +20,16 @@ interface ReportOptions extends ResultsOptions {
 
 /** `orrery report <experiment>[/<run>]`: judge a run again from its raw results. */
 export const command = new Command()
-  .argument("<run>", "experiment/run-id, or an experiment for its newest run")
-  .option("-o, --results <folder>", "folder of results", "results")
+  .argument("<run>", "experiment/run-id, or an experiment name for its latest run")
+  .option("-o, --results <folder>", "results folder", "results")
   .addOption(
     new Option("-f, --format <format>", "print the report in this format instead of the summary").choices(
       Object.keys(reportFiles),
     ),
   )
-  .option("-b, --baseline <runs>", "draw this behind the run: a stored baseline, or runs with commas between")
-  .option("--baselines <folder>", "folder of stored baselines", "baselines")
-  .option("--index", "make the page over all runs of the experiment instead")
+  .option("-b, --baseline <runs>", "overlay a saved baseline or comma-separated runs on the charts")
+  .option("--baselines <folder>", "baselines folder", "baselines")
+  .option("--index", "write the index page of all the experiment's runs instead")
   .option("--open", "open the report in the browser")
   .option("--json", "print the summary as JSON")
   .action(async (argument: string, options: ReportOptions) => {
@@ -68,7 +68,7 @@ async function makeIndex(results: string, argument: string, { console }: Session
   const [experiment = ""] = argument.split("/");
   const folders = await runFolders(results, experiment);
   if (folders.length === 0) {
-    throw refusal(argument, `there is no run of it in ${results}.`, "`orrery results` lists them.");
+    throw refusal(argument, `no runs found in ${results}.`, "`orrery results` lists them.");
   }
   const page = await writeIndex(join(results, experiment), folders);
   console.result(relative(process.cwd(), page), { page, runs: folders.length });

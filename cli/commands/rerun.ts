@@ -9,9 +9,9 @@ import { type CommonOptions, openSession, targetCommand } from "../terminal/sess
 
 /** `orrery rerun <run>`: the experiment of a run once more. */
 export const command = targetCommand()
-  .argument("<run>", "experiment/run-id, or an experiment for its newest run")
-  .option("-o, --results <folder>", "folder of results", "results")
-  .option("--destroy", "destroy the stack afterwards, unless it was deployed before")
+  .argument("<run>", "experiment/run-id, or an experiment name for its latest run")
+  .option("-o, --results <folder>", "results folder", "results")
+  .option("--destroy", "destroy the stack afterwards, unless it was already deployed")
   .action(async (argument: string, given: RunOnceOptions) => {
     const session = openSession(given);
     const results = resolve(given.results);
@@ -25,7 +25,7 @@ export const command = targetCommand()
       const differences = differencesSince(earlier.record, recordOf(analysis).record);
       session.console.info(
         differences.length === 0
-          ? `nothing but the time differs from ${earlier.record.run}`
+          ? `same conditions as ${earlier.record.run}`
           : [`differs from ${earlier.record.run}:`, ...differences.map((text) => `  ${text}`)].join("\n"),
       );
     });

@@ -7,8 +7,8 @@ import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
 /** `orrery results [experiment]`: the runs that are kept. */
 export const command = new Command()
-  .argument("[experiment]", "only runs of this experiment")
-  .option("-o, --results <folder>", "folder of results", "results")
+  .argument("[experiment]", "list only this experiment's runs")
+  .option("-o, --results <folder>", "results folder", "results")
   .option("--json", "print the summaries as JSON")
   .action(async (experiment: string | undefined, options: ResultsOptions) => {
     const session = openSession(options);
@@ -26,13 +26,13 @@ export const command = new Command()
 
 const uncollected = async (root: string, experiment: string): Promise<string[]> =>
   (await uncollectedRuns(root, experiment)).map(
-    (run) => `${experiment}/${run}  under way; if its command died: orrery collect ${experiment}/${run}`,
+    (run) => `${experiment}/${run}  in progress; if its command was killed: orrery collect ${experiment}/${run}`,
   );
 
 function describe(folder: string, summary: Summary | undefined): string {
   const id = `${basename(join(folder, ".."))}/${basename(folder)}`;
   if (summary === undefined) {
-    return `${id}  no readable summary (orrery report ${id} makes one)`;
+    return `${id}  no readable summary (orrery report ${id} creates one)`;
   }
   const missed = summary.objectives.filter((objective) => !objective.met).map((objective) => objective.metric);
   const why = summary.valid ? missed : [...new Set(summary.reasons.map((reason) => reason.check))];

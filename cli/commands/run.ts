@@ -4,13 +4,13 @@ import { deploymentCommand, openSession } from "../terminal/session.ts";
 
 /** `orrery run <experiment>`: deploy, run, judge. */
 export const command = deploymentCommand()
-  .option("-o, --results <folder>", "folder for results", "results")
-  .option("--destroy", "once there is a verdict, whatever it is, destroy the stack, unless it was deployed before")
-  .option("--ui", "watch it in the browser, on a page as `orrery ui` has them")
+  .option("-o, --results <folder>", "results folder", "results")
+  .option("--destroy", "destroy the stack after any verdict, unless it was already deployed")
+  .option("--ui", "watch the run in the web UI")
   .action(async (files: string[], options: RunOnceOptions) => {
     const session = openSession(options);
     const loaded = await readExperiment(files, session, options);
-    // Pulumi and the Kubernetes client load slowly; mistakes in the file are told at once.
+    // Pulumi and the Kubernetes client load slowly; errors in the file are reported first.
     const { runOnce } = await import("../stages/run.ts");
     await runOnce(loaded, options, session);
   });

@@ -21,7 +21,7 @@ Tables: ${Object.entries(sqlTables)
   .map(([name, { columns }]) => `\n  ${name}(${columns.map((column) => column.name).join(", ")})`)
   .join("")}
 
-Queries with a name: ${Object.entries(namedQueries)
+Predefined queries: ${Object.entries(namedQueries)
   .map(([name, { description }]) => `\n  ${name}  ${description}`)
   .join("")}
 
@@ -30,9 +30,14 @@ What each column means: docs/results.md`;
 
 /** `orrery sql <run...> "<query>"`: questions to the raw results, in SQL. */
 export const command = new Command()
-  .argument("<run...>", "runs (experiment/run-id, or an experiment for its newest run) or studies, and the query last")
-  .option("-o, --results <folder>", "folder of results", "results")
-  .addOption(new Option("-q, --query <name>", "a query with a name, instead of one").choices(Object.keys(namedQueries)))
+  .argument(
+    "<run...>",
+    "runs (experiment/run-id, or an experiment name for its latest run) or studies, followed by the query",
+  )
+  .option("-o, --results <folder>", "results folder", "results")
+  .addOption(
+    new Option("-q, --query <name>", "run a predefined query instead of SQL text").choices(Object.keys(namedQueries)),
+  )
   .addOption(new Option("--csv", "print the rows as CSV (RFC 4180)").conflicts("json"))
   .option("--json", "print the rows as JSON")
   .addHelpText("after", help)
@@ -75,7 +80,11 @@ function understand(words: readonly string[], name: QueryName | undefined): { ru
   }
   const sql = words.at(-1) ?? "";
   if (words.length < 2) {
-    throw refusal(sql, "there is a run but no query.", "Write the query last, in quotes, or give --query <name>.");
+    throw refusal(
+      sql,
+      "the query is missing.",
+      "Pass the query in quotes as the last argument, or use --query <name>.",
+    );
   }
   return { runs: words.slice(0, -1), sql };
 }

@@ -22,11 +22,11 @@ interface StudyOptions extends ResultsOptions {
 export const command = targetCommand()
   .argument("<file>", "study file, such as examples/study-kv.yaml")
   .option(...setOption)
-  .option("-o, --results <folder>", "folder for results", "results")
-  .option("--found <folder>", "folder for experiments that show what a search for faults found", "found")
-  .option("--anew", "begin anew, though an interrupted study could go on")
-  .option("--budget <duration>", "make only the most telling runs that fit into this time, such as 20m", duration)
-  .option("--destroy", "destroy the stack afterwards, unless it was deployed before")
+  .option("-o, --results <folder>", "results folder", "results")
+  .option("--found <folder>", "output folder for experiments that reproduce the findings of a fault search", "found")
+  .option("--anew", "start from scratch instead of resuming an interrupted study")
+  .option("--budget <duration>", "time limit; the most informative runs go first, such as 20m", duration)
+  .option("--destroy", "destroy the stack afterwards, unless it was already deployed")
   .option("--open", "open the page in the browser")
   .action(async (file: string, options: StudyOptions) => {
     const session = openSession(options);
@@ -41,7 +41,7 @@ export const command = targetCommand()
 
 function duration(text: string): number {
   const ms = parseDuration(text);
-  if (ms === undefined || ms === 0) throw new InvalidArgumentError("It is a duration, such as 20m.");
+  if (ms === undefined || ms === 0) throw new InvalidArgumentError("Expected a duration, such as 20m.");
   return ms;
 }
 
@@ -75,7 +75,7 @@ async function runOrResume(
   } finally {
     session.console.settle();
     if (record.runs.length > 0) await writeStudyReports(folder, record);
-    if (session.signals.command.aborted) session.console.info("the same command goes on with this study");
+    if (session.signals.command.aborted) session.console.info("run the same command to resume this study");
   }
   return { record, page: resolve(folder, "study.html") };
 }

@@ -15,16 +15,16 @@ interface UiOptions extends ResultsOptions {
 
 /** `orrery ui`: runs under way and those that are kept, as pages in a browser. */
 export const command = new Command()
-  .argument("[run]", "experiment/run-id to begin with; by default the run under way, or the list of all")
-  .option("-o, --results <folder>", "folder of results", "results")
-  .option("-p, --port <number>", "port of this machine to serve the page on; 0 for any that is free", "0")
-  .option("--no-open", "only print the address")
-  .option("--json", "print the address as JSON")
+  .argument("[run]", "experiment/run-id to open (default: the run in progress, or the list of runs)")
+  .option("-o, --results <folder>", "results folder", "results")
+  .option("-p, --port <number>", "local port to listen on; 0 picks a free port", "0")
+  .option("--no-open", "print the URL without opening a browser")
+  .option("--json", "print the URL as JSON")
   .action(async (run: string | undefined, options: UiOptions) => {
     const { console, signals } = openSession(options);
     const port = Number(options.port);
     if (!Number.isInteger(port) || port < 0 || port > 65_535) {
-      throw refusal("--port", `${options.port} is no port.`, "Write a number from 0 (any) to 65535.");
+      throw refusal("--port", `${options.port} is not a valid port.`, "Use a number from 0 (any free port) to 65535.");
     }
     const results = resolve(options.results);
     const begin = run === undefined ? await runUnderWay(results) : await requireRun(results, run);
@@ -33,7 +33,7 @@ export const command = new Command()
       const url = `${page.url}${begin === undefined ? page.links.runs : page.links.now(begin.experiment, begin.run)}`;
       console.result(url, { url });
       if (options.open && console.terminal) openInBrowser(url, console);
-      console.info("Ctrl-C ends it; no run depends on it");
+      console.info("press Ctrl-C to stop; runs are not affected");
       const isOver = [once(signals.command, "abort"), ...(process.connected ? [once(process, "disconnect")] : [])]; // see page-of-run.ts
       if (!signals.command.aborted) await Promise.race(isOver);
     } finally {

@@ -5,7 +5,7 @@ import { type DeploymentOptions, deploymentCommand, openSession } from "../termi
 export const command = deploymentCommand().action(async (files: string[], options: DeploymentOptions) => {
   const session = openSession(options);
   const loaded = await readExperiment(files, session, options);
-  // Pulumi and the Kubernetes client load slowly; mistakes in the file are told at once.
+  // Pulumi and the Kubernetes client load slowly; errors in the file are reported first.
   const { setUp } = await import("../stages/run.ts");
   const { deploy } = await import("../stages/deploy/deploy.ts");
   const { stack, target } = await setUp(loaded, options, session);

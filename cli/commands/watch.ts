@@ -10,9 +10,9 @@ import { describeLive, type LiveView, liveView, renderLive, smoothRates } from "
 import { readerGone } from "../terminal/pipes.ts";
 import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
-/** `orrery watch [experiment]`: a run in progress, seen from another terminal. Ends with the run; Ctrl-C ends it sooner. */
+/** `orrery watch [experiment]`: a run in progress, seen from another terminal. Ends with the run; press Ctrl-C to stop sooner. */
 export const command = deployedCommand()
-  .argument("[experiment]", `${deployedArgument}; needless where there is one stack only`)
+  .argument("[experiment]", `${deployedArgument}; optional if there is only one stack`)
   .action(async (argument: string | undefined, options: CommonOptions) => {
     const session = openSession(options);
     const stack = argument === undefined ? await onlyStack(session) : await findStack(argument, options, session);
@@ -24,7 +24,7 @@ export const command = deployedCommand()
       screen.end();
     }
     if (session.signals.command.aborted) {
-      session.console.info("the view ended; the run goes on");
+      session.console.info("stopped watching; the run continues");
     }
   });
 

@@ -37,7 +37,7 @@ export async function beginJournal(
 ): Promise<RunJournal> {
   await noteUncollected(results, loaded, run);
   const file = createWriteStream(journalOf(results, loaded.experiment.name, run), { flags: "a" });
-  file.on("error", ({ message }) => console.warn(`\`orrery ui\` does not show how run ${run} gets on: ${message}`));
+  file.on("error", ({ message }) => console.warn(`\`orrery ui\` cannot show the progress of run ${run}: ${message}`));
   const write = (news: object) => {
     if (file.writable) file.write(`${JSON.stringify({ atMs: Date.now(), ...news })}\n`);
   };

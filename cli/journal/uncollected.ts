@@ -35,7 +35,8 @@ export async function forgetUncollected(
   { experiment }: Pick<LoadedExperiment, "experiment">,
   run: string,
 ): Promise<void> {
-  await rm(dirname(noteOf(results, experiment.name, run)), { recursive: true, force: true });
+  // The journal creates its file asynchronously, so the folder can gain an entry during the removal.
+  await rm(dirname(noteOf(results, experiment.name, run)), { recursive: true, force: true, maxRetries: 3 });
   await rmdir(join(results, experiment.name)).catch(() => undefined); // it stays where it has other runs
 }
 
@@ -54,12 +55,12 @@ export async function findUncollected(
   const run = runs.findLast((one) => id === undefined || one === id);
   if (run === undefined) {
     const others = runs.length === 0 ? "" : ` There are ${runs.join(", ")}.`;
-    const fix = `\`orrery results\` lists the runs that were.${others}`;
-    throw refusal(argument, `no such run in ${results} is left to collect.`, fix);
+    const fix = `\`orrery results\` lists the collected runs.${others}`;
+    throw refusal(argument, `there is no such uncollected run in ${results}.`, fix);
   }
   const note = noteOf(results, experiment, run);
   if (!existsSync(note)) {
-    const fix = `Copy the experiment's file there, as it was when the run began: cp <file> ${relative(process.cwd(), note)}`;
+    const fix = `Restore the experiment file as it was when the run started: cp <file> ${relative(process.cwd(), note)}`;
     throw refusal(note, "the experiment of this run is missing.", fix);
   }
   return { loaded: await loadExperiment(note), run };

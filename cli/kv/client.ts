@@ -149,13 +149,13 @@ export class KvClient {
     const members = await this.#members();
     if (pod === undefined) {
       return await Promise.any(members.map((member) => ready(member, signal))).catch(({ errors }: AggregateError) => {
-        throw new RunFailure(`no member serves now: ${errors.map(wordsOf).join("; ") || noPods}`);
+        throw new RunFailure(`no member is available: ${errors.map(wordsOf).join("; ") || noPods}`);
       });
     }
     const member = members.find((one) => one.pod === pod);
     if (member !== undefined) return member;
     const others = members.map((one) => one.pod).join(", ");
-    throw new RunFailure(`${pod} does not run now; ${others === "" ? noPods : `there are ${others}`}`);
+    throw new RunFailure(`${pod} is not running; ${others === "" ? noPods : `there are ${others}`}`);
   }
 }
 
@@ -189,8 +189,8 @@ async function send(member: Member, call: Call, signal: AbortSignal, limitMs: nu
   } catch (error) {
     signal.throwIfAborted();
     const reason = limit.aborted
-      ? `has not answered for ${Math.round(limitMs / 1000)} s`
-      : `gave no answer: ${wordsOf(error)}`;
+      ? `has not responded for ${Math.round(limitMs / 1000)} s`
+      : `did not respond: ${wordsOf(error)}`;
     const doubt = method === "GET" ? "" : "; the write may still be applied, `get` shows whether it was";
     throw new RunFailure(`${member.pod} ${reason}${doubt}`, { cause: error });
   }

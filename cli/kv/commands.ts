@@ -28,12 +28,14 @@ interface Command {
   readonly run: (store: Store, words: readonly string[], call: Call) => Promise<Result>;
 }
 
-const key = z.string().min(1, "a key has at least one character");
+const key = z.string().min(1, "a key must not be empty");
 const value = z.string();
 /** Member p answers to port 800p in the OmniPaxos demo; its pod here is `kv-<p - 1>`. */
 const member = z
   .string()
-  .regex(/^(800[1-9]|kv-[0-8])$/, { error: ({ input }) => `"${input}" is no member; write 8001 or kv-0 for the first` })
+  .regex(/^(800[1-9]|kv-[0-8])$/, {
+    error: ({ input }) => `"${input}" is not a member; use 8001 or kv-0 for the first`,
+  })
   .transform((text) => (text.startsWith("800") ? podOf(Number(text) - 8001) : text));
 
 const podOf = (ordinal: number): string => `kv-${ordinal}`;
@@ -50,7 +52,7 @@ const commands: Readonly<Record<string, Command>> = {
   ),
   get: command(
     "get <key> [member]",
-    "read the newest value, or what a member has now",
+    "read the latest value, or one member's local value",
     z.tuple([key, member.optional()]),
     async (store, [key, at], call) => {
       const read = await store.client.get(key, at, call);
@@ -69,14 +71,14 @@ const commands: Readonly<Record<string, Command>> = {
   ),
   reconfigure: command(
     "reconfigure <members>",
-    "let the group have so many members",
-    z.tuple([z.coerce.number("the number of members is a number").int()]),
+    "change the number of members",
+    z.tuple([z.coerce.number("the member count must be a number").int()]),
     async (store, [replicas], { signal, tell }) => {
       const state = await store.pods.reconfigure(replicas, tell, signal);
       return { text: `the members are ${state.members.map(podOf).join(", ")}`, data: state };
     },
   ),
-  status: command("status", "show who leads, and the members of the group", z.tuple([]), async (store, _, call) => {
+  status: command("status", "show the leader and the members", z.tuple([]), async (store, _, call) => {
     const members = await store.client.status(call);
     return { text: statusText(members), data: members };
   }),
@@ -89,9 +91,9 @@ const commands: Readonly<Record<string, Command>> = {
       return { text: logText(log), data: log };
     },
   ),
-  kill: act("kill", "have a member crash; Kubernetes starts it again", "was killed", "killed"),
+  kill: act("kill", "crash a member; Kubernetes restarts it", "was killed", "killed"),
   pause: act("pause", "stop a member's processes, as `docker pause` does", "is paused", "paused"),
-  resume: act("resume", "let a paused member go on", "goes on", "resumed"),
+  resume: act("resume", "resume a paused member", "is resumed", "resumed"),
   help: command("help", "show this list", z.tuple([]), async () => ({
     text: helpText(),
     data: Object.values(commands).map(({ usage, does }) => ({ usage, does })),
@@ -118,7 +120,7 @@ function statusText(members: readonly MemberStatus[]): string {
       (newest, view) => (view.configurationId > (newest?.configurationId ?? 0) ? view : newest),
       undefined,
     );
-  if (group === undefined) return [...lines, "no member answers"].join("\n");
+  if (group === undefined) return [...lines, "no member responds"].join("\n");
   return [...lines, `configuration ${group.configurationId}: ${group.members.map(podOf).join(", ")}`].join("\n");
 }
 
@@ -131,9 +133,9 @@ function logText({ member, compactedIndex, appliedIndex, digest, entries }: Memb
     const by = podOf(Number.parseInt(proposal, 10) - 1);
     const isCopy = entries.slice(0, place).some((before) => before.proposal === proposal);
     const what = `${operation} ${decodeURIComponent(key)}`.padEnd(20);
-    return `${String(index).padStart(6)}  ${what}  by ${by}${isCopy ? ", a copy without effect" : ""}`;
+    return `${String(index).padStart(6)}  ${what}  by ${by}${isCopy ? ", duplicate, ignored" : ""}`;
   });
-  const trimmed = compactedIndex === 0 ? [] : [`entries 1 to ${compactedIndex} are trimmed, what they did is kept`];
+  const trimmed = compactedIndex === 0 ? [] : [`entries 1 to ${compactedIndex} are compacted; their effects are kept`];
   return [`${member}:`, ...trimmed, ...lines, `digest of all ${appliedIndex}: ${digest.slice(0, 16)}`].join("\n");
 }
 
@@ -169,7 +171,7 @@ function command<Words extends z.ZodType>(
       const parsed = words.safeParse(given);
       if (parsed.success) return await run(store, parsed.data, call);
       const wrong = parsed.error.issues.find(({ path }) => path.length > 0)?.message;
-      throw refusal("", `${wrong ?? "that is not how it is written"}: ${usage}`);
+      throw refusal("", `${wrong ?? "invalid arguments"}: ${usage}`);
     },
   };
 }

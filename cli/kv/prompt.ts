@@ -64,7 +64,7 @@ export async function readCommands(
       print(output, about + (await carryOut(command, call)));
     } catch (error) {
       failed += 1;
-      tell(interrupt.signal.aborted ? "given up" : error instanceof Error ? error.message : String(error));
+      tell(interrupt.signal.aborted ? "canceled" : error instanceof Error ? error.message : String(error));
     }
     if (waits) current = undefined;
   };

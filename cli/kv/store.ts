@@ -68,7 +68,7 @@ export class DeployedStore {
       });
     });
     if (removal === undefined)
-      throw new RunFailure(`${pod} did not crash: the connection to its shell broke off; try again`);
+      throw new RunFailure(`${pod} did not crash: the connection to its shell was lost; try again`);
     await removal;
   }
 
@@ -93,7 +93,9 @@ export class DeployedStore {
         told = progress;
         toldAtMs = performance.now();
       } else if (performance.now() - toldAtMs > stuckMs) {
-        throw new RunFailure(`nothing has changed for ${stuckMs / 60_000} minutes: ${told}. It will go on when it can`);
+        throw new RunFailure(
+          `nothing has changed for ${stuckMs / 60_000} minutes: ${told}. The change continues in the background`,
+        );
       }
       await sleep(pollMs, undefined, { signal });
       state = await this.#askMembers();

@@ -37,7 +37,7 @@ async function nameIn(argument: string, { set }: CommonOptions): Promise<string>
     return set === undefined ? await nameOfExperiment(argument) : (await loadExperiment(argument, set)).experiment.name;
   }
   if (set === undefined) return argument;
-  throw refusal("--set", `it changes a file, and "${argument}" is a name.`, "Give the experiment file, or omit --set.");
+  throw refusal("--set", `applies to a file, but "${argument}" is a name.`, "Give the experiment file, or omit --set.");
 }
 
 /**
@@ -85,17 +85,17 @@ export async function onlyStack(session: Session): Promise<ExperimentStack> {
   const pulumi = await preparePulumi(session);
   const [name, ...others] = await ExperimentStack.names(pulumi);
   const stack = name === undefined ? undefined : await ExperimentStack.open(name, pulumi, session.console);
-  if (stack === undefined) throw refusal("", "there is no stack here.", "`orrery run` makes one.");
+  if (stack === undefined) throw refusal("", "there is no stack here.", "`orrery run` creates one.");
   if (others.length === 0) return stack;
   const rule = `there are the stacks ${[name, ...others].join(", ")}.`;
-  throw refusal("", rule, "Say which, by its name or its experiment's file.");
+  throw refusal("", rule, "Specify one by stack name or experiment file.");
 }
 
 /** The stack that an argument means: an experiment file, the experiment's name, or the stack's own. */
 export async function findStack(argument: string, options: CommonOptions, session: Session): Promise<ExperimentStack> {
   const idle = { "--image": options.image, "--target-option": options.targetOption };
   for (const [flag, given] of Object.entries(idle)) {
-    if (given !== undefined) session.console.warn(`${flag} changes nothing here: the stack is used as it was deployed`);
+    if (given !== undefined) session.console.warn(`${flag} is ignored: the stack keeps its deployed settings`);
   }
   const ofExperiment = stackName(await nameIn(argument, options), options);
   const pulumi = await preparePulumi(session);
@@ -114,11 +114,11 @@ export async function findStack(argument: string, options: CommonOptions, sessio
   if (stack === undefined) {
     const names = await ExperimentStack.names(pulumi);
     const name = isFile(argument) ? ofExperiment : argument;
-    const others = names.length === 0 ? "" : ` There are ${names.join(", ")}: name the one you mean.`;
+    const others = names.length === 0 ? "" : ` There are ${names.join(", ")}: specify one of them.`;
     throw refusal(
       "",
       `there is no stack "${name}" here.`,
-      `\`orrery up\` makes one; ORRERY_HOME is ${OrreryHome.fromEnvironment().root}.${others}`,
+      `\`orrery up\` creates one; ORRERY_HOME is ${OrreryHome.fromEnvironment().root}.${others}`,
     );
   }
   return stack;

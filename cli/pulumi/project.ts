@@ -37,10 +37,7 @@ const pulumiFiles = {
  * @throws EnvironmentError when the project has no room for them
  */
 export const requireWritableProject = (): Promise<void> =>
-  requireWritable(
-    join(projectFolder, "stacks"),
-    "Settings of stacks are kept there: work in a copy that can be written.",
-  );
+  requireWritable(join(projectFolder, "stacks"), "Stack settings are stored there: work in a writable copy.");
 
 /** The folder with Pulumi.yaml. In a project that Orrery is installed in, it is made when it is not there. */
 export async function pulumiFolder(): Promise<string> {

@@ -90,7 +90,7 @@ async function start(
   signal?.removeEventListener("abort", interrupt);
   if (killedBy !== null && signal?.aborted !== true) {
     throw new RunFailure(
-      `pulumi was ended by ${killedBy} from outside, as happens when memory runs out. The same command goes on from there.`,
+      `pulumi was killed by ${killedBy}, possibly because the machine ran out of memory. Run the same command to resume.`,
     );
   }
   if (code !== 0) throw new PulumiFailure(args, printed.all);

@@ -94,7 +94,7 @@ export async function requireOwnStackFile(name: string): Promise<void> {
 export function foreignStackFile(name: string, cause?: unknown): EnvironmentError {
   return new EnvironmentError(
     `The stack file ${stackFile(name)} belongs to a stack of another ORRERY_HOME: this one cannot read its secrets.`,
-    `Set ORRERY_HOME to the one it was made with or, if that stack is gone, remove it: rm ${stackFile(name)}`,
+    `Set ORRERY_HOME to the one that created it or, if that stack no longer exists, remove it: rm ${stackFile(name)}`,
     { cause },
   );
 }

@@ -54,7 +54,7 @@ export function requireStale(stack: string, holders: readonly Holder[]): void {
   const running = runningHolders(holders);
   if (running.length === 0) return;
   throw new RunFailure(
-    `The stack ${stack} is being worked on by ${running.join(" and ")}. Wait until that has ended; ` +
+    `The stack ${stack} is locked by ${running.join(" and ")}. Wait for it to finish; ` +
       `if it never will, \`orrery env\` and \`pulumi cancel -s ${stack}\` remove its lock.`,
   );
 }

@@ -90,7 +90,7 @@ export class ExperimentStack {
     const isLost = cluster !== undefined && (await this.presence(cluster)).startsWith("lost");
     if (!isLost && !(await this.isEmpty())) {
       throw new EnvironmentError(
-        `The stack ${this.name} is deployed, and its settings, with the secret its keys are derived from, are not here.`,
+        `The stack ${this.name} is deployed, but its settings file, which holds the root secret, is not in this project.`,
         `Work in the project folder it was deployed from, or copy stacks/Pulumi.${this.name}.yaml from there to here.`,
       );
     }
@@ -169,7 +169,8 @@ export class ExperimentStack {
     await this.configure({ expires: ttl === undefined ? undefined : minuteOf(Date.now() + ttl) });
     const [wasKilled, hasFailed] = await Promise.all([this.#takeOver(signals, cluster), this.#hasFailed()]);
     const isLost = (await this.presence(cluster)) === "lost";
-    if (isLost) this.#console.info(`what stack ${this.name} had deployed is gone from the cluster; it begins anew`);
+    if (isLost)
+      this.#console.info(`the resources of stack ${this.name} no longer exist in the cluster; deploying from scratch`);
     const isUpgraded = !isLost && (await this.#isUpgraded(cluster));
     if (wasKilled || hasFailed || isLost || isUpgraded) {
       await this.#refresh(signals);
@@ -192,7 +193,7 @@ export class ExperimentStack {
     const access = accessIn(deployment);
     const place = placeIn(this.name, deployment) ?? (access && { stack: this.name, access });
     if (place !== undefined && !(await requireDeletable(place))) {
-      this.#console.info(`what stack ${this.name} had deployed is gone, and its data with it`);
+      this.#console.info(`the resources and data of stack ${this.name} no longer exist`);
       await this.forgetDeployed(signals);
       return;
     }
@@ -217,9 +218,7 @@ export class ExperimentStack {
   async #isUpgraded(cluster: TargetConnection): Promise<boolean> {
     const namespace = namespaceIn((await this.#read()).deployment);
     if (namespace === undefined || !(await hasUpgradedMembers(cluster, namespace.name))) return false;
-    this.#console.info(
-      "members have another version since a run; the next deployment gives them that of the experiment",
-    );
+    this.#console.info("a run upgraded the members; the next deployment restores the experiment's version");
     return true;
   }
 
@@ -245,10 +244,10 @@ export class ExperimentStack {
     if (recovered !== undefined) {
       const { interrupted, unknown } = recovered;
       this.#console.warn(
-        `a command on stack ${this.name} ended early, at ${interrupted.join(", ")}; how that ended is read from the cluster`,
+        `a command on stack ${this.name} was interrupted at ${interrupted.join(", ")}; refreshing the state from the cluster`,
       );
       for (const urn of unknown) {
-        this.#console.warn(`${urn} may exist; once you have looked, \`pulumi refresh\` asks what to do with it`);
+        this.#console.warn(`${urn} may exist; check the cluster, then run \`pulumi refresh\` to resolve it`);
       }
     }
     const known = recovered?.deployment ?? deployment;
@@ -326,7 +325,7 @@ export class ExperimentStack {
   /** Removes the lock of a command that is gone. */
   async #unlock(holders: readonly Holder[]): Promise<void> {
     requireStale(this.name, holders);
-    this.#console.warn(`stack ${this.name} was left locked by a command that ended early; the lock is removed`);
+    this.#console.warn(`stack ${this.name} was left locked by an interrupted command; removed the stale lock`);
     await this.#pulumi(["cancel", "--yes"]);
   }
 

@@ -55,7 +55,7 @@ export async function runOnce(
 ): Promise<void> {
   const { console } = session;
   const results = resolve(options.results);
-  await requireWritable(results, "Name another folder for results: --results <folder>.");
+  await requireWritable(results, "Choose another results folder: --results <folder>.");
   await requireWritableProject();
   const run = newRunId(new Date());
   const journal = await beginJournal(results, loaded, run, console);
@@ -144,7 +144,7 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
     const [, deployment] = await Promise.allSettled([judged, deployed]);
     const outcome = await judged;
     if (deployment.status === "rejected" && deployment.reason !== failure) {
-      console.warn(`run ${run} was complete before its deployment ended in error: ${messageOf(deployment.reason)}`);
+      console.warn(`run ${run} completed, but its deployment then failed: ${messageOf(deployment.reason)}`);
     }
     await stack.configure({ run: undefined }); // the next `pulumi up` must not repeat the run
     return outcome;

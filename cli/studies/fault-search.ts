@@ -66,7 +66,7 @@ export async function runSearch(
   const frame = frameOf(study.base.experiment);
   for (let next = search.next; next !== undefined; next = search.next) {
     if (performance.now() + next.measureMs + search.experience.besideLoadMs > endMs) {
-      means.console.info("the budget is spent; the same command goes on with the rest");
+      means.console.info("the time budget is used up; run the same command to continue");
       break;
     }
     const leftMs = Math.max(0, study.break.for - search.experience.spentMs);

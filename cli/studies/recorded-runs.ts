@@ -50,12 +50,12 @@ export class RecordedRuns {
     await this.#means.save(this.#record);
   }
 
-  /** Adds what became of the run that was under way when the last command ended, if there was one. */
+  /** Adds what became of the run that was in progress when the previous command stopped, if there was one. */
   async takeUp(): Promise<void> {
     if (this.#record.current === null) return;
     const { run, settings } = this.#record.current;
     const text = settingsText(settings).replaceAll(/\s*\n\s*/g, " ");
-    this.#means.console.info(`${run} was under way when the last command ended: ${text}`);
+    this.#means.console.info(`${run} was in progress when the previous command stopped: ${text}`);
     const loaded = await this.#study.experimentWith(settings);
     await this.#add(await this.#means.runner.takeUp({ run, settings, loaded }));
   }

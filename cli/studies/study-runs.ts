@@ -54,7 +54,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       return outcome;
     } catch (error) {
       if (!(error instanceof ServiceUnreachable)) throw error; // a deployment that was killed may have no conductor
-      console.warn(`${error.message}; the study goes on without run ${run}`);
+      console.warn(`${error.message}; the study continues without run ${run}`);
       return undefined;
     }
   }
@@ -94,10 +94,10 @@ export class StudyRuns extends StackRuns implements StudyRunner {
 
 /** A search for faults leaves damaged networks behind, and takes a new one for the next run. */
 function deployedAlready(name: string): InputError {
-  const rule = `the network ${name} is deployed already, and a search for faults would destroy it with its data.`;
+  const rule = `the network ${name} is already deployed, and a fault search would destroy it and its data.`;
   return refusal(
     "name",
     rule,
-    `Run \`orrery destroy ${name}\` if nobody needs it, or \`orrery study <file> --set name=<another>\`.`,
+    `Run \`orrery destroy ${name}\` if it is no longer needed, or \`orrery study <file> --set name=<another>\`.`,
   );
 }

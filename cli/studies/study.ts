@@ -64,12 +64,12 @@ export async function runStudy(
   };
 
   console.info(`study ${study.name}: ${outlookText(left(), plan)}`);
-  if (plan !== whole) console.info("the whole study takes longer than its budget: the ends of each range come first");
+  if (plan !== whole) console.info("the full study exceeds its time budget: the ends of each range run first");
   await runs.takeUp();
   const next = () => nextSettings(plan, runs.record.runs)?.settings;
   for (let settings = next(); settings !== undefined; settings = next()) {
     if (isOver()) {
-      console.info("the budget is spent; the same command goes on with the rest");
+      console.info("the time budget is used up; run the same command to continue");
       break;
     }
     const text = settingsText(settings) || study.base.experiment.name;

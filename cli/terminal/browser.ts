@@ -5,6 +5,6 @@ import type { Console } from "./console.ts";
 export function openInBrowser(what: string, console: Console): void {
   const opener = process.platform === "darwin" ? "open" : "xdg-open";
   spawn(opener, [what], { detached: true, stdio: "ignore" })
-    .on("error", () => console.warn(`${opener} cannot be started; open ${what} yourself`))
+    .on("error", () => console.warn(`${opener} failed to start; open ${what} manually`))
     .unref();
 }

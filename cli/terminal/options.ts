@@ -7,7 +7,7 @@ export const listed = (text: string, before: readonly string[] = []): string[] =
 export function wholeNumber(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) {
-    throw new InvalidArgumentError("It is a whole number from 1.");
+    throw new InvalidArgumentError("Expected a positive integer.");
   }
   return value;
 }

@@ -35,13 +35,13 @@ export function targetCommand(name?: string): Command {
     .option("-c, --context <name>", "kubeconfig context of an existing cluster")
     .option(
       "-i, --image <name=reference ...>",
-      "image for a part, where the cluster cannot run those built here",
-      pairs("It names no image. Write --image kv=<reference>."),
+      "override an image, for clusters that cannot run locally built images",
+      pairs("Expected --image kv=<reference>."),
     )
     .option(
       "-T, --target-option <key=value ...>",
-      "a setting of the target; its README lists them",
-      pairs("It sets nothing. Write <key>=<value>."),
+      "target-specific setting; see the target's README",
+      pairs("Expected <key>=<value>."),
     )
     .option("--json", "print the result as JSON");
 }
@@ -52,13 +52,13 @@ export const deployedArgument = "experiment file, or the name of the experiment 
 /** The argument of commands that read an experiment. */
 export const filesArgument = [
   "<experiment...>",
-  "experiment file, or - for standard input; Keramik's Network and Simulation may be in two",
+  "experiment file, or - for standard input; a Keramik Network and Simulation may be two files",
 ] as const;
 
 /** The option of commands that read an experiment's file. */
 export const setOption = [
   "-s, --set <path=value>",
-  "another value for a field of the file, such as network.peers=20; may be repeated",
+  "override a field, such as network.peers=20 (repeatable)",
   setting,
 ] as const;
 
@@ -77,14 +77,16 @@ export function deploymentCommand(): Command {
     .option(...setOption)
     .option(
       "--discard-data",
-      "where data on volumes could not be used any more, destroy the deployed experiment with all its data first",
+      "if the change is incompatible with stored data, first destroy the deployed network and all its data",
     );
 }
 
 function setting(text: string, before: Changes = {}): Changes {
   const [, path, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
-  if (path === undefined || value === undefined) throw new InvalidArgumentError("It is like network.peers=20.");
-  if (Object.hasOwn(before, path)) throw new InvalidArgumentError(`${path} is ${before[path]} already; set it once.`);
+  if (path === undefined || value === undefined)
+    throw new InvalidArgumentError("Expected path=value, such as network.peers=20.");
+  if (Object.hasOwn(before, path))
+    throw new InvalidArgumentError(`${path} is already set to ${before[path]}; set it once.`);
   return { ...before, [path]: value };
 }
 

@@ -54,7 +54,7 @@ export async function compareFolders(
   const whole = read.flatMap(({ folder, analysis }) =>
     analysis.whole === null ? [] : { name: basename(folder), run: analysis.whole },
   );
-  const curves = { id: "curves", title: "Over each other", content: overlaidFigures(whole) };
+  const curves = { id: "curves", title: "Overlaid charts", content: overlaidFigures(whole) };
   return {
     header: html`${verdict(comparison)}
 <form class="bar" action="${links.compare}"><fieldset><legend>Baseline</legend>
@@ -119,7 +119,7 @@ function metrics(comparison: Comparison): Html {
   );
   const tableOf = (caption: string, rows: typeof judged = []): Html =>
     rows.length === 0 ? nothing : table(caption, ["metric", "finding", ...heads], rows);
-  return html`${tableOf("Those that became worse first", judged)}
-${shown === undefined || shown.length === 0 ? nothing : html`<details><summary>Metrics that are not judged</summary>${tableOf("The same of the others", shown)}</details>`}
+  return html`${tableOf("Regressions first", judged)}
+${shown === undefined || shown.length === 0 ? nothing : html`<details><summary>Metrics that are not judged</summary>${tableOf("Other metrics", shown)}</details>`}
 <ul class="reasons">${remarks.map((text) => html`<li>${text}</li>\n`)}</ul>`;
 }

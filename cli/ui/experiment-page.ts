@@ -18,15 +18,15 @@ export function experimentPage(
   const options = others.map((one) => html`<option${one === other?.name ? html` selected` : ""}>${one}</option>`);
   return html`<header><p class="origin">${name}</p><h1>Experiment</h1></header>
 <form class="bar" action="${address}"><input type="hidden" name="run" value="${name}">
-<label>Difference to <select name="with">${options}</select></label> <button>Show</button></form>
+<label>Compare with <select name="with">${options}</select></label> <button>Show</button></form>
 ${other === undefined ? nothing : difference(other, source)}
-<h2>The file that was run</h2>
+<h2>Experiment file</h2>
 <pre tabindex="0">${source}</pre>`;
 }
 
 function difference(other: WrittenExperiment, source: string): Html {
   const { hunks } = structuredPatch("", "", other.source, source, "", "", { context: 2 });
-  if (hunks.length === 0) return html`<p>It is the same as that of ${other.name}.</p>`;
+  if (hunks.length === 0) return html`<p>The file is identical in ${other.name}.</p>`;
   const lines = hunks.flatMap((hunk) => [`@@ line ${hunk.newStart}`, ...hunk.lines]);
   return html`<p>Lines with + are in this run only, those with - in ${other.name}.</p>
 <pre class="diff" tabindex="0">${lines.map((line) => {

@@ -72,7 +72,7 @@ export class JournalReader {
 
   #take(text: string): void {
     const { success, data: line, error } = journalLineSchema.safeParse(JSON.parse(text));
-    if (!success) throw new Error(`it is of another version of Orrery: ${messageOf(error)}`);
+    if (!success) throw new Error(`it was written by another version of Orrery: ${messageOf(error)}`);
     const { atMs, doing, said, warned, pods, ended, spec, status, failed } = line;
     const { progress } = this;
     progress.beganAtMs ??= atMs;

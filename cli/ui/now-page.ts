@@ -17,7 +17,7 @@ export const partTitles = {
   time: "Over time",
   members: "Members",
   faults: "Faults",
-  lines: "What the command and its pods say",
+  lines: "Command output and pod logs",
 } as const;
 export type Parts = Readonly<Record<keyof typeof partTitles, Html>>;
 
@@ -38,8 +38,8 @@ export interface Watched {
 export const newMemory = () => ({ steady: smoothRates(), time: new Drawing(), members: new Drawing() });
 
 export const nobodyRuns: Parts = {
-  state: html`<h1>No run is under way</h1>
-<p class="lead">Start one with <code>orrery run</code>, here or in another terminal: this page shows it.</p>`,
+  state: html`<h1>No run in progress</h1>
+<p class="lead">Start one with <code>orrery run</code>. It will appear on this page.</p>`,
   ...{ time: nothing, members: nothing, faults: nothing, lines: nothing },
 };
 
@@ -72,12 +72,12 @@ function stateOf({ experiment, run, journal, isSilent, summary, report }: Watche
     return html`<header class="verdict fail">${origin}<h1>No result</h1><pre tabindex="0">${failed}</pre></header>`;
   }
   if (isSilent) {
-    return html`<header class="verdict invalid">${origin}<h1>Nothing is heard</h1>
-<p class="lead">The command of this run has written nothing for a while. If it died, <code>orrery collect ${experiment}/${run}</code> fetches what there is.</p></header>`;
+    return html`<header class="verdict invalid">${origin}<h1>No recent updates</h1>
+<p class="lead">The command of this run has stopped reporting progress. If it was killed, <code>orrery collect ${experiment}/${run}</code> fetches the available results.</p></header>`;
   }
   const isLoading = view !== undefined && view.phase !== "complete";
   const left = view === undefined ? 0 : Math.ceil((view.totalMs - view.elapsedMs) / 1000);
-  return html`<header>${origin}<h1>${isLoading ? sentence(view.phase) : view === undefined ? "Being deployed" : "Being judged"}</h1>
+  return html`<header>${origin}<h1>${isLoading ? sentence(view.phase) : view === undefined ? "Deploying" : "Judging"}</h1>
 ${
   isLoading
     ? html`<p><progress max="${view.totalMs}" value="${view.elapsedMs}" aria-label="Load sent so far"></progress> ${Math.floor(view.elapsedMs / 1000)} of ${view.totalMs / 1000} s, ${left} s left</p>`
@@ -89,9 +89,9 @@ function figures(view: LiveView): Html {
   const all = [
     ["answered", formatRate(view.ratePerSecond)],
     ["p99 of the slowest worker", view.p99Ms === null ? "none" : formatMs(view.p99Ms)],
-    ["answered so far", formatCount(view.completed)],
-    ["of these failed", formatCount(view.failed)],
-    ["waiting for an answer", formatCount(view.inFlight)],
+    ["completed", formatCount(view.completed)],
+    ["failed", formatCount(view.failed)],
+    ["in flight", formatCount(view.inFlight)],
   ] as const;
   return html`<dl class="figure-row">${all.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
 }
@@ -102,7 +102,7 @@ interface Begun {
 }
 
 function charts({ spec, status }: Begun, points: ReturnType<JournalReader["seconds"]["points"]>): Html {
-  if (points.length < 2) return html`<p class="note">The first seconds are being measured.</p>`;
+  if (points.length < 2) return html`<p class="note">Waiting for the first measurements.</p>`;
   const { warmupMs, measureMs } = spec.phases;
   const course = { spec, measureFromMs: (status.startAtMs ?? 0) + warmupMs };
   // Which writes a fault disturbed is known once all of them are there.
@@ -112,7 +112,7 @@ function charts({ spec, status }: Begun, points: ReturnType<JournalReader["secon
 
 /** Members as the report draws them; before the load begins, the pods there are. */
 function members({ pods, spec, status }: Progress): Html {
-  if (pods.length === 0) return html`<p class="note">There is no pod yet.</p>`;
+  if (pods.length === 0) return html`<p class="note">No pods yet.</p>`;
   const faults = status?.faults ?? [];
   const measureFromMs = (status?.startAtMs ?? 0) + (spec?.phases.warmupMs ?? 0);
   const parts = withParts(spec?.endpoints ?? [], spec?.endpoints ?? [], faults, "leader");
@@ -153,8 +153,8 @@ function faults({ status, spec }: Begun, view: LiveView): Html {
     ];
   });
   return rows.length === 0
-    ? html`<p class="note">The experiment has none.</p>`
-    : table("Counted from the start of the measure phase", ["fault", "state", "when:", "on"], rows);
+    ? html`<p class="note">The experiment has no faults.</p>`
+    : table("Times are relative to the start of the measure phase", ["fault", "state", "when:", "on"], rows);
 }
 
 function lines({ remarks, ended }: Progress): Html {
@@ -163,8 +163,8 @@ function lines({ remarks, ended }: Progress): Html {
       html`<li><time>${new Date(atMs).toISOString().slice(11, 19)}</time> <span${isWarning ? html` class="doubt"` : ""}>${text}</span></li>\n`,
   );
   return html`${ended.map(
-    ({ pod, how, lines: last }) => html`<h3>${pod} has ended: ${how}</h3>
-<pre tabindex="0">${last === "" ? "Its last lines are gone." : last}</pre>`,
+    ({ pod, how, lines: last }) => html`<h3>${pod} exited: ${how}</h3>
+<pre tabindex="0">${last === "" ? "Its log is no longer available." : last}</pre>`,
   )}
 <ol class="log" reversed>${said}</ol>`;
 }

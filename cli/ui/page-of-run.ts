@@ -27,7 +27,7 @@ export function pageOfRun(
   child.stderr?.on("data", (text: Buffer) => errors.push(text.toString().trim()));
   child.stdout?.on("data", (text: Buffer) => {
     const url = text.toString().trim();
-    console.info(`the run can be watched at ${url}`);
+    console.info(`watch the run at ${url}`);
     if (console.terminal) openInBrowser(url, console);
   });
   let isOver = false;
@@ -36,12 +36,12 @@ export function pageOfRun(
     child.once("exit", () => resolve()); // once the connection was ended from here, there is no `close`
     child.once("close", () => {
       resolve();
-      if (!isOver) console.warn(`the page of the run has ended, the run goes on: ${errors.at(-1)}`);
+      if (!isOver) console.warn(`the web UI stopped, but the run continues: ${errors.at(-1)}`);
     });
   });
   return async (hasVerdict) => {
     if (hasVerdict && console.terminal && !signals.command.aborted && child.exitCode === null) {
-      console.info("the page can be looked at until Ctrl-C");
+      console.info("the web UI stays available until you press Ctrl-C");
       await Promise.race([once(signals.command, "abort"), gone]);
     } else {
       await Promise.race([delay(lastNewsMs), gone]);

@@ -95,7 +95,7 @@ export function pagesOf(results: string, links: Links, warn: (text: string) => v
   app.get("/compare", async (context) => {
     const names = [...new Set(context.req.queries("run") ?? [])].sort((a, b) => (idOf(a) < idOf(b) ? -1 : 1));
     if (names.length < 2) {
-      const header = html`<h1>Nothing to compare</h1><p class="lead">Tick two runs or more on the page of <a href="${links.runs}">runs</a>.</p>`;
+      const header = html`<h1>Nothing to compare</h1><p class="lead">Select at least two <a href="${links.runs}">runs</a>.</p>`;
       return context.html(page(null, "Compare", header));
     }
     const runs = await Promise.all(

@@ -27,7 +27,7 @@ export async function requireRun(results: string, name: string): Promise<RunName
     ...(await uncollectedRuns(results, experiment)),
   ];
   if (isFolderName(experiment) && rest.length === 0 && known.includes(run)) return { experiment, run };
-  throw refusal(name, "there is no such run.", "The page of runs has all there are.");
+  throw refusal(name, "there is no such run.", "See the Runs page for all runs.");
 }
 
 /** The experiment of a run, as it was written. */
@@ -36,7 +36,7 @@ export async function writtenExperiment(results: string, name: string): Promise<
   const folder = join(results, experiment, run);
   const isKept = await exists(folder);
   const file = join(isKept ? folder : `${folder}${uncollectedSuffix}`, "experiment.yaml");
-  return { name, source: await ifMissing(readFile(file, "utf8"), "It was not kept.") };
+  return { name, source: await ifMissing(readFile(file, "utf8"), "It was not saved.") };
 }
 
 const isFolderName = (part: string): boolean => !/^\.{0,2}$|[/\\\0]/.test(part);
@@ -55,6 +55,6 @@ export async function resultFile(results: string, path: readonly string[]): Prom
   throw refusal(
     path.join("/"),
     "there is no such file.",
-    `\`orrery report ${experiment}/${run}\` makes the report of a run.`,
+    `\`orrery report ${experiment}/${run}\` generates the report.`,
   );
 }

@@ -14,13 +14,13 @@ const mostInLine = 60;
 export function runsHeader(experiments: readonly ListedExperiment[], links: Links): Html {
   const count = experiments.reduce((sum, { runs }) => sum + runs.length, 0);
   if (experiments.length === 0) {
-    return html`<header><h1>No runs yet</h1><p class="lead"><code>orrery run &lt;experiment&gt;</code> makes one.</p></header>`;
+    return html`<header><h1>No runs yet</h1><p class="lead"><code>orrery run &lt;experiment&gt;</code> starts one.</p></header>`;
   }
   return html`<header><h1>${plural(count, "run")}</h1></header>
 <form id="choice" class="bar" action="${links.compare}">
 <label>Search <input type="search" id="search" autocomplete="off"></label>
 <label>Verdict <select id="verdict"><option value="">any</option>${verdicts.map((one) => html`<option>${one}</option>`)}</select></label>
-<button>Compare ticked runs</button> <output id="shown"></output>
+<button>Compare selected runs</button> <output id="shown"></output>
 </form>`;
 }
 
@@ -30,7 +30,7 @@ export const runSections = (experiments: readonly ListedExperiment[], links: Lin
     title: experiment,
     content: html`${uncollected.map(({ run, isAlive }) =>
       isAlive
-        ? html`<p><a href="${links.now(experiment, run)}"><strong>Run ${run} is under way</strong></a></p>`
+        ? html`<p><a href="${links.now(experiment, run)}"><strong>Run ${run} is in progress</strong></a></p>`
         : html`<p class="note">Run ${run} was not collected: <code>orrery collect ${experiment}/${run}</code></p>`,
     )}
 ${trends(runs)}

@@ -60,7 +60,7 @@ function refusalOf(context: Context, token: string): Response | undefined {
   const origin = context.req.header("origin");
   const name = host.replace(/:\d+$/, "");
   if (!["127.0.0.1", "localhost", "[::1]"].includes(name)) {
-    return context.text("This page answers to 127.0.0.1 and localhost only.\n", 403);
+    return context.text("This page is served only to 127.0.0.1 and localhost.\n", 403);
   }
   if (origin !== undefined && origin !== `http://${host}`) {
     return context.text("Another web site may not read this page.\n", 403);
@@ -68,5 +68,5 @@ function refusalOf(context: Context, token: string): Response | undefined {
   const given = Buffer.from(context.req.path.split("/")[1] ?? "");
   const wanted = Buffer.from(token);
   if (given.length === wanted.length && timingSafeEqual(given, wanted)) return undefined;
-  return context.text("The address lacks its token. `orrery ui` prints the whole address.\n", 403);
+  return context.text("The URL has no valid token. `orrery ui` prints the full URL.\n", 403);
 }

@@ -9,7 +9,7 @@ import type { TargetSettings } from "../module.ts";
 export async function contextPreflight({ context }: TargetSettings): Promise<readonly Check[]> {
   const checks = await doctor(OrreryHome.fromEnvironment(), { target: "context" });
   if (context === undefined) return checks;
-  const cluster = await attempt("cluster", "a cluster that answers", async () => {
+  const cluster = await attempt("cluster", "a reachable cluster", async () => {
     const version = await serverVersion(kubeConfigOf({ name: "context", kubeconfig: defaultKubeconfig(), context }));
     return `context ${context}, Kubernetes ${version}`;
   });

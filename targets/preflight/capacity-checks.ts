@@ -32,8 +32,8 @@ function permissionCheck({ refused }: FreeCapacity): Check {
     "permissions",
     refused.length === 0,
     refused.length === 0 ? "granted" : `refused: ${refused.join(", ")}`,
-    "to make namespaces and what is in them",
-    "Ask for these rights, or use another user in the kubeconfig.",
+    "permission to create namespaces and their resources",
+    "Request these permissions, or use another user in the kubeconfig.",
   );
 }
 
@@ -45,13 +45,13 @@ function roomCheck({ pods }: Needs, room: FreeCapacity, where: string): Check {
   const needed = `${pods.length} pods with ${amountsText(asked, Math.ceil)}${fits ? "" : largestOf(pods, asked.memory > room.memory ? "memory" : "cpu")}`;
   const held = room.holders.map((one) => `${one.experiment} holds ${amountsText(one, Math.ceil)}`);
   const destroy = room.holders.map(({ experiment }) => `\`npx orrery destroy ${experiment}${where}\``).join(" or ");
-  const fix = "Ask for less (replicas, workers, cpu, memory in the experiment), or use a larger cluster.";
+  const fix = "Request fewer resources (replicas, workers, cpu, memory in the experiment), or use a larger cluster.";
   return check(
     "room",
     fits,
     [left, ...(fits ? [] : held)].join("; "),
     needed,
-    held.length === 0 ? fix : `${destroy} makes room; the data of that experiment is then gone. ${fix}`,
+    held.length === 0 ? fix : `${destroy} frees capacity and deletes that experiment's data. ${fix}`,
   );
 }
 
@@ -80,9 +80,12 @@ function storageCheck({ volumes, storageClasses }: Needs, room: FreeCapacity): C
 /** Images of ours are loaded by `up` and `run`; those of registries are pulled. Neither stands in the way. */
 function imageCheck({ images }: Needs, room: FreeCapacity): Check {
   const missing = images.filter((image) => !room.images.includes(image));
-  const found = missing.length === 0 ? "all on the nodes" : `to be brought or pulled: ${missing.join(", ")}`;
+  const found = missing.length === 0 ? "all on the nodes" : `to be loaded or pulled: ${missing.join(", ")}`;
   const status = missing.length === 0 ? "ok" : "warn";
-  const fix = missing.length === 0 ? "" : "Nothing to do where nodes reach the registry; `orrery up` loads its own.";
+  const fix =
+    missing.length === 0
+      ? ""
+      : "No action is needed if the nodes can reach the registry; `orrery up` loads locally built images.";
   return { name: "images", status, found, needed: `${images.length} images`, fix };
 }
 

@@ -20,7 +20,7 @@ const linkCheckName = "network faults";
 /** The first Linux whose packet filter removes an agent's rules when the agent ends. */
 const oldestKernel = [5, 12] as const;
 const otherwise =
-  "use another cluster, or leave out network.links and faults on links. docs/network-faults.md says what they need.";
+  "use another cluster, or remove network.links and link faults. See docs/network-faults.md for their requirements.";
 
 /**
  * Checks that agents which change links between pods can run in a cluster. The API server is asked to make them without
@@ -34,9 +34,9 @@ export async function agentCheck(config: KubeConfig, { namespace, inside }: Agen
     const reasons = await Promise.all([addressReasons(config), nodeReasons(config), refusals(config, objects)]);
     const needed = `IPv4, Linux ${oldestKernel.join(".")} or later on each node, and a namespace for privileged pods`;
     const instead = (await hasChaosMesh(config))
-      ? "This cluster has Chaos Mesh, which can change links in their place: --target-option networkFaults=chaos-mesh (targets context and eks). Or"
-      : "Have it allowed,";
-    return checkOf(reasons.flat(), "agents may change links between pods", needed, `${instead} ${otherwise}`);
+      ? "This cluster has Chaos Mesh, which can replace the fault agents: --target-option networkFaults=chaos-mesh (targets context and eks). Or"
+      : "Ask an administrator to allow it,";
+    return checkOf(reasons.flat(), "fault agents can shape links between pods", needed, `${instead} ${otherwise}`);
   });
 }
 
@@ -49,8 +49,9 @@ export async function memberAgentCheck(config: KubeConfig, { namespace, inside }
   return await answered(config, async () => {
     const reasons = await refusals(config, [namespace, ...inside]);
     const isGood = reasons.length === 0;
-    const found = isGood ? "agents may hit members" : reasons.join("; ");
-    const fix = "Have it allowed, use another cluster, or leave out faults other than kill, pause, slow and wipe.";
+    const found = isGood ? "fault agents can act on members" : reasons.join("; ");
+    const fix =
+      "Ask an administrator to allow it, use another cluster, or remove all faults except kill, pause, slow and wipe.";
     return check("member faults", isGood, found, "a namespace for privileged pods", fix);
   });
 }
@@ -65,8 +66,8 @@ export async function chaosMeshCheck(config: KubeConfig, role: KubernetesObject)
   return await answered(config, async () => {
     const missing = (await hasChaosMesh(config)) ? [] : ["the cluster does not serve chaos-mesh.org/v1alpha1"];
     const reasons = await Promise.all([addressReasons(config), missing, refusals(config, [role])]);
-    const needed = "IPv4, Chaos Mesh, and the right to use it";
-    return checkOf(reasons.flat(), "Chaos Mesh changes links between pods", needed, `Have it installed, ${otherwise}`);
+    const needed = "IPv4, Chaos Mesh, and permission to use it";
+    return checkOf(reasons.flat(), "Chaos Mesh changes links between pods", needed, `Install Chaos Mesh, ${otherwise}`);
   });
 }
 

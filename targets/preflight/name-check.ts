@@ -14,15 +14,15 @@ export async function nameCheck(config: KubeConfig, graph: readonly GraphObject[
   const owners = await ownersOfOthers(config, names, experiment);
   const taken = names.flatMap((name) => {
     const owner = owners.get(name);
-    return owner === undefined ? [] : [`${name} is of experiment ${owner}`];
+    return owner === undefined ? [] : [`${name} belongs to experiment ${owner}`];
   });
   return check(
     "names",
     twice.size + taken.length === 0,
-    [...[...twice].map((name) => `${name} would be made twice`), ...taken].join(", ") || "free",
-    "a name of its own for each object",
+    [...[...twice].map((name) => `${name} would be created twice`), ...taken].join(", ") || "free",
+    "a unique name for each object",
     twice.size > 0
-      ? "Rename the part of the network that is called so."
+      ? "Rename the part of the network that has this name."
       : "Give this experiment another `name:`, or destroy the other one.",
   );
 }

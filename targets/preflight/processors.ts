@@ -16,7 +16,7 @@ export async function processorCheck(config: KubeConfig): Promise<Check> {
     const { items } = await coreApi(config).listNode();
     const open = items.filter((node) => closedBecause(node) === undefined);
     const found = [...new Set(open.map(({ status }) => status?.nodeInfo?.architecture ?? "unknown"))];
-    const fix = "Leave out faults of the kinds clock and disk, or use another cluster.";
+    const fix = "Remove the clock and disk faults, or use another cluster.";
     return check("clocks and disks", found.includes(needed), `nodes are ${found.join(", ")}`, needed, fix);
   });
 }

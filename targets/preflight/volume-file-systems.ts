@@ -31,9 +31,9 @@ export async function powerCheck(config: KubeConfig, { namespace, storageClass }
     const used = new Set(claims.items.map(({ spec }) => spec?.volumeName));
     const old = volumes.items.filter(({ metadata }) => used.has(metadata?.name)).filter(isFolder);
     const name = "power faults";
-    const needed = "volumes with file systems of their own";
+    const needed = "volumes with dedicated file systems";
     if (old.length > 0) {
-      const found = `${old.length} volumes of the members are folders, and stay so with their data`;
+      const found = `${old.length} existing member volumes are folders and cannot be converted`;
       const fix = "Deploy the experiment under another name, or destroy it first, which deletes its data.";
       return check(name, false, found, needed, fix);
     }
@@ -60,13 +60,13 @@ function problemOf({ metadata, provisioner }: V1StorageClass): { found: string; 
   const own = metadata?.annotations?.[ownFileSystem];
   if (provisioner !== volumeProvisioner) {
     const fix =
-      "Use a cluster with disks of their own, such as the embedded one or a cloud's, or leave power faults out.";
+      "Use a cluster with block volumes, such as the embedded cluster or a cloud cluster, or remove the power faults.";
     return folders.test(provisioner) ? { found: `volumes of ${provisioner} are folders`, fix } : undefined;
   }
   if (own === "true") return undefined;
   return own === undefined
     ? {
-        found: "an earlier version has started the cluster",
+        found: "the cluster was started by an earlier version",
         fix: "Run `npx orrery local down` and then the same command again; all data is kept.",
       }
     : {

@@ -113,7 +113,7 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
 
   test("what does not fit is refused before anything is made, with the reason", async () => {
     const outcome = await orrery(["up", await written('"64"'), "--context", context, ...images], env);
-    expect(outcome.stderr).toMatch(/does not fit into the cluster of context "other-name".*room: .*StatefulSet kv/s);
+    expect(outcome.stderr).toMatch(/failed the preflight checks for context "other-name".*room: .*StatefulSet kv/s);
     expect(outcome.code).toBe(3);
     expect(await namespaces()).not.toContain(`orrery-${name}`);
   });

@@ -148,7 +148,7 @@ describe.skipIf(!cluster.available)("crashes", () => {
     console.table(Object.fromEntries(victims.map((victim) => [victim, all.filter((one) => one === victim).length])));
 
     const listed = await orrery(["results", name, "--results", results], env);
-    for (const [, run] of listed.stdout.matchAll(/^(\S+) +under way/gm)) {
+    for (const [, run] of listed.stdout.matchAll(/^(\S+) +in progress/gm)) {
       const collected = await orrery(["collect", run ?? "", "--results", results], env);
       expect([0, 2, 3], `${run}: ${collected.stderr}`).toContain(collected.code); // 3: the cluster has none of it
     }

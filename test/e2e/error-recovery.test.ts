@@ -88,7 +88,7 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
   /** Starts `orrery run` and answers once there is load. */
   const running = async (file: string) => {
     const { child, ended, output } = start("run", file, "--results", join(folder, "results"));
-    while (child.exitCode === null && !output.stderr.includes("drivers have met")) await delay(50);
+    while (child.exitCode === null && !output.stderr.includes("drivers have joined")) await delay(50);
     await delay(5_000); // so that drivers have something to deliver
     return { child, ended, output };
   };
@@ -113,12 +113,12 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
 
     const again = await orrery(["up", file], env);
     expect(again.code, again.stderr).toBe(0);
-    expect(again.stderr).toMatch(/was left locked by a command that ended early/);
+    expect(again.stderr).toMatch(/was left locked by an interrupted command/);
 
     const elsewhere = await checkout(join(folder, "checkout"));
     const refused = await execute(process.execPath, [join(elsewhere, "cli", "orrery.js"), "up", file], { env });
     expect(refused.code, refused.stderr).toBe(3);
-    expect(refused.stderr).toMatch(/is deployed, and its settings, .*, are not here/);
+    expect(refused.stderr).toMatch(/is deployed, but its settings file, .*, is not in this project/);
 
     await removeStack(file, env);
     expect(await namespaces()).not.toContain(`orrery-${name}`);
@@ -199,7 +199,7 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
     const [lost = "none"] = await drivers();
     for (const folder of await podProcesses(lost)) process.kill(Number(basename(folder)), "SIGKILL");
     expect(await bereft.ended, bereft.output.stderr).toBe(2);
-    expect(bereft.output.stderr).toMatch(/what some of its drivers delivered is judged/);
+    expect(bereft.output.stderr).toMatch(/judging the partial results of its drivers/);
 
     const next = await runExperiment([await written(network), "--results", join(folder, "results")], env);
     await removeStack(long, env);

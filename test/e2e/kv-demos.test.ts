@@ -125,10 +125,10 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
 
 /** The part of a line of `orrery kv` that is the same in every run of the demos in docs/kv.md. */
 function general(line: string): string {
-  if (/^(no member serves now: kv-|kv-\d: no majority confirmed a leader)/.test(line)) return "no majority answers";
+  if (/^(no member is available: kv-|kv-\d: no majority confirmed a leader)/.test(line)) return "no majority answers";
   // The length of a member's log depends on whether it was behind; copies of entries move the positions of others.
-  if (/^ *\d+ {2}(put|delete) \w+ +by kv-\d(, a copy without effect)?$/.test(line)) return "entries";
-  if (/^entries 1 to \d+ are trimmed, what they did is kept$/.test(line)) return "entries";
+  if (/^ *\d+ {2}(put|delete) \w+ +by kv-\d(, duplicate, ignored)?$/.test(line)) return "entries";
+  if (/^entries 1 to \d+ are compacted; their effects are kept$/.test(line)) return "entries";
   return line
     .replace(/by kv-\d/, "by a member")
     .replace(/(entry|digest of all) \d+/, "$1 n")

@@ -66,7 +66,7 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
     await writeFile(file, experiment);
     const results = join(folder, "results");
     run = await runExperiment([file, "--results", results], env);
-    expect(run.stderr).not.toContain("is not kept");
+    expect(run.stderr).not.toContain("was not saved");
     runFolder = join(results, name, run.summary.run);
   }, 3_600_000); // with an empty cache the collector and Jaeger are compiled first
 

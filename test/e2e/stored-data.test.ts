@@ -179,7 +179,7 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
       [file, "--destroy", "--results", folder, "--set", "workload.arrival.rate=20/s"],
       env,
     );
-    expect(run.stderr).toMatch(/was deployed before and is kept with its data; `orrery destroy /);
+    expect(run.stderr).toMatch(/was already deployed and is kept with its data; `orrery destroy /);
     expect(await written()).toBe("value");
     expectVerdict(run, "pass");
   });

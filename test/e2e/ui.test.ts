@@ -36,7 +36,7 @@ async function watchedRun(running: Browser): Promise<RunOutcome> {
   const { page, errors, foreign } = await openServed(running, served.url, served.links.now());
   try {
     page.setDefaultTimeout(600_000); // images may have to be built first
-    await page.locator("h1:has-text('No run is under way')").waitFor();
+    await page.locator("h1:has-text('No run in progress')").waitFor();
 
     const address = Promise.withResolvers<string>();
     const args = [resolve("cli/orrery.js"), "run", file, "--results", results, "--ui", "--json"];
@@ -46,7 +46,7 @@ async function watchedRun(running: Browser): Promise<RunOutcome> {
     });
     command.then(() => address.reject(new Error("the command printed no address")), address.reject);
     expect((await fetch(await address.promise)).status).toBe(200);
-    await page.locator("h1:has-text('Being deployed')").waitFor();
+    await page.locator("h1:has-text('Deploying')").waitFor();
     await page.locator("#members-part").getByText("2 of 2 pods ready").waitFor();
     await page.locator("#time-part svg.wide").first().waitFor();
     await page.locator("#faults-part").getByText("proved").waitFor();

@@ -110,9 +110,9 @@ export async function secretChecks(config: KubeConfig, experiment: Experiment): 
     return {
       name: `secret ${path}`,
       status: usable ? "ok" : "fail",
-      found: items.length === 0 ? "none" : usable ? "a key" : "a first key that is something else",
+      found: items.length === 0 ? "none" : usable ? "a key" : "a first key in an unexpected format",
       needed: holds,
-      fix: usable ? "" : `Make it, or leave network.${setting} out.`,
+      fix: usable ? "" : `Create the Secret, or omit network.${setting}.`,
     };
   });
   return await Promise.all(checks);
@@ -129,7 +129,7 @@ export async function requirePreflight(chosen: ChosenTarget, connection: TargetC
   if (failed.length === 0) return;
   const lines = failed.map((check) => `${check.name}: ${check.found}; needed: ${check.needed}. ${check.fix}`);
   throw new EnvironmentError(
-    `${plan.experiment.name} does not fit into the cluster of context "${connection.context}".`,
+    `${plan.experiment.name} failed the preflight checks for context "${connection.context}".`,
     lines.join("\n  "),
   );
 }

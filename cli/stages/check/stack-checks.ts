@@ -22,12 +22,12 @@ export async function requireFreeNamespace(
   const { namespace: held = namespace } = await stack.outputs();
   if (held !== namespace) {
     // `kv` in a context `kind`, and `kv-context` on kind, both have the stack `kv-context-kind`.
-    const rule = `its stack would be ${stack.name}, which has another experiment, in namespace ${held}.`;
+    const rule = `its stack would be ${stack.name}, which belongs to another experiment in namespace ${held}.`;
     throw refusal("name", rule, "Give the experiment another `name:`.");
   }
   if (!(await stack.isEmpty()) || (await namespaceUid(kubeConfigOf(cluster), namespace)) === undefined) return;
-  const rule = `the cluster has a namespace ${namespace}, which stack ${stack.name} has not made.`;
-  const fix = `Give the experiment another \`name:\`. If nobody needs the other one: \`kubectl delete namespace ${namespace}\`.`;
+  const rule = `the cluster has a namespace ${namespace}, which stack ${stack.name} did not create.`;
+  const fix = `Give the experiment another \`name:\`. If that namespace is no longer needed: \`kubectl delete namespace ${namespace}\`.`;
   throw refusal("name", rule, fix);
 }
 

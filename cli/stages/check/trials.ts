@@ -64,12 +64,12 @@ export async function tryRequest(
     }
   });
   const isServed = judged.some(({ problem }) => problem === undefined);
-  const check = { name: `request ${name}`, needed: "an answer as the experiment describes it" };
-  const remedy = `Mend network.${name === "role" ? "" : "operations."}${name}.`;
+  const check = { name: `request ${name}`, needed: "a response that matches the experiment" };
+  const remedy = `Fix network.${name === "role" ? "" : "operations."}${name}.`;
   return judged.map(({ found, problem, isElsewhere }): Check => {
     if (problem === undefined) return { ...check, status: "ok", found, fix: "" };
     return isServed && isElsewhere
-      ? { ...check, status: "ok", found: `${found}: drivers then ask another member`, fix: "" }
+      ? { ...check, status: "ok", found: `${found}: drivers then retry on another member`, fix: "" }
       : { ...check, status: "fail", found, fix: `${problem}. ${remedy}` };
   });
 }

@@ -7,13 +7,13 @@ export async function destroyAfterRuns(
   { console, signals }: Session,
 ): Promise<void> {
   if (!wasDeployed) {
-    console.info(`destroying stack ${stack.name} with its data, which takes some seconds; the results are kept`);
+    console.info(`destroying stack ${stack.name} and its data; the results are kept`);
     await stack.destroy(signals);
   }
   console.settle();
   console.info(
     wasDeployed
-      ? `stack ${stack.name} was deployed before and is kept with its data; \`orrery destroy ${stack.name}\` destroys it`
+      ? `stack ${stack.name} was already deployed and is kept with its data; \`orrery destroy ${stack.name}\` destroys it`
       : `stack ${stack.name} is destroyed`,
   );
 }

@@ -42,7 +42,7 @@ export async function observedFiles(
     try {
       files[file] = `${JSON.stringify(await make(), null, indent)}\n`;
     } catch (error) {
-      warn(`${file} is not kept: ${messageOf(error)}`);
+      warn(`${file} was not saved: ${messageOf(error)}`);
     }
   };
   if (observe.traces !== undefined) await keep("traces.json", () => tracesOf(ask, run, pauseMs));

@@ -23,8 +23,8 @@ export interface Deployment extends Session {
 }
 
 /**
- * Deploys a stack and says how far its pods are. Pulumi would wait ten minutes for an image that does not exist or a
- * program that crashes; it is stopped once that is certain, and the next update goes on from there.
+ * Deploys a stack and reports the progress of its pods. Pulumi would wait ten minutes for an image that does not exist or a
+ * program that crashes; it is stopped as soon as the failure is certain, and the next update resumes.
  *
  * @param started Pods are no longer waited for
  * @throws RunFailure that names the image, or has the last lines of the program
@@ -51,7 +51,7 @@ export async function deploy(
   }
 }
 
-/** Says how far the pods are until told to stop, or until one of the images can never run: then it returns why. */
+/** Reports pod progress until stopped. Returns the reason if a pod can never start. */
 async function findFailure(
   { connection, loaded, console }: Deployment,
   images: ReadonlySet<string>,
@@ -73,9 +73,9 @@ async function findFailure(
     );
   };
   while (!stop.aborted) {
-    const failure = await failureNow().catch(() => undefined); // pulumi tells of a cluster that does not answer
+    const failure = await failureNow().catch(() => undefined); // Pulumi reports an unreachable cluster
     if (failure !== undefined) return failure;
-    await delay(pollMs, undefined, { signal: stop }).catch(() => undefined); // told to stop: the loop ends
+    await delay(pollMs, undefined, { signal: stop }).catch(() => undefined); // an abort ends the loop
   }
   return undefined;
 }

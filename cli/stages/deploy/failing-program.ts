@@ -15,7 +15,7 @@ const unreadyMs = 480_000;
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
     /read-only file ?system|EROFS/i,
-    "It may write only to /tmp and its volume: set readOnlyRootFilesystem: false, or give it a volume there.",
+    "It may write only to /tmp and its volume: set readOnlyRootFilesystem: false, or mount a volume at that path.",
   ],
   [
     /permission denied|operation not permitted|EACCES|EPERM/i,
@@ -23,12 +23,12 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /exec \S+: no such file or directory/i,
-    "The image has no such program, or not the interpreter that the script names in its first line; a Windows line end there is part of the name.",
+    "The image has no such program, or lacks the interpreter in the script's shebang line; check that line for a Windows line ending.",
   ],
-  [/exec format error/i, "Its image is for another kind of processor: build it for that of the cluster."],
+  [/exec format error/i, "The image is for another CPU architecture: build it for the cluster's architecture."],
   [
     /no such file or directory|ENOENT|cannot find the file|not found/i,
-    "If it lacks a file, put that into the container with `files`, or into its image; else mend its settings.",
+    "If a file is missing, add it with `files` or to the image; otherwise fix the program's settings.",
   ],
 ];
 
@@ -96,7 +96,7 @@ export async function explain(access: ProgramAccess, pod: V1Pod, failure: Progra
     log === undefined
       ? ""
       : log.trim() === ""
-        ? "\n  It wrote nothing."
+        ? "\n  Its log is empty."
         : log.trimEnd().replaceAll(/^/gm, "\n  | ").replaceAll("\n\n", "\n");
   const spec = containerOf(pod, failure);
   const advice =
@@ -104,7 +104,7 @@ export async function explain(access: ProgramAccess, pod: V1Pod, failure: Progra
     (state === "unready"
       ? await unreadyRemedy(access, name, spec)
       : remedies.find(([reason]) => reason.test(log ?? ""))?.[1]) ??
-    "Mend its settings.";
+    "Fix its settings.";
   return `its program (${spec?.image}) ${found}.${lines}\n  ${advice}`;
 }
 
@@ -118,7 +118,7 @@ async function unreadyRemedy(access: ProgramAccess, pod: string, container: V1Co
   // Not everybody may run commands in pods.
   const sockets = await access.run(pod, listSockets).catch(() => undefined);
   return sockets === undefined || Number.isNaN(port)
-    ? "Mend `ready` or the ports of the experiment, or the address at which the program listens."
+    ? "Fix `ready`, the experiment's ports, or the program's listen address."
     : listeningProblem(sockets, port);
 }
 
@@ -155,22 +155,22 @@ function endOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | 
       ...{ container, reason, state: "not started", isFinal: isFinal || notThere.test(message) },
       found: `cannot be started: ${why.trim()}`,
       remedy:
-        "Mend `command`, or `args` if the image begins with another program: its first word is the program, by its path in the image.",
+        "Fix `command`, or `args` if the image has an entrypoint: the first word must be the program's path in the image.",
     };
   }
   const times = isFinal ? ` ${restartCount} times` : "";
   const ended = { container, reason, state: "ended", isFinal } as const;
   if (reason === "OOMKilled") {
-    const found = `was killed${times} because it used more memory than it may (exit code ${exitCode})`;
-    return { ...ended, found, remedy: "Give it more: `memory` in the experiment." };
+    const found = `was killed${times} because it exceeded its memory limit (exit code ${exitCode})`;
+    return { ...ended, found, remedy: "Raise `memory` in the experiment." };
   }
   if (exitCode === killedExitCode) {
-    const found = `was killed${times} from outside (exit code ${exitCode})`;
-    return { ...ended, found, remedy: "Look whether the machine runs out of memory, or who else ends it." };
+    const found = `was killed${times} by an external signal (exit code ${exitCode})`;
+    return { ...ended, found, remedy: "Check whether the machine is out of memory or another process kills it." };
   }
-  const found = `has ended${times}, with exit code ${exitCode}`;
+  const found = `exited${times} with exit code ${exitCode}`;
   if (exitCode !== 0) return { ...ended, found };
-  return { ...ended, found, remedy: "Have it go on in the foreground: its container ends with it." };
+  return { ...ended, found, remedy: "Keep it running in the foreground: the container stops when it exits." };
 }
 
 /**

@@ -18,11 +18,11 @@ export function listeningProblem(sockets: string, port: number): string {
   });
   const here = listeners.filter((listener) => listener.port === port);
   if (here.length > 0 && here.every(({ isLocal }) => isLocal)) {
-    return `It listens on port ${port} of 127.0.0.1 only, which nobody else reaches: have it listen on 0.0.0.0, all addresses.`;
+    return `It listens on port ${port} of 127.0.0.1 only, which other pods cannot reach: make it listen on 0.0.0.0.`;
   }
-  if (here.length > 0) return `It listens on port ${port}: mend \`ready\`, or what the program waits for.`;
+  if (here.length > 0) return `It listens on port ${port}: fix \`ready\`, or check what the program is waiting for.`;
   const others = [...new Set(listeners.map((listener) => listener.port))].toSorted((a, b) => a - b);
   return others.length === 0
-    ? `It listens on no port: have it listen on ${port}, or mend what it waits for.`
-    : `It listens on ${others.join(" and ")}, not on ${port}: mend \`ports\`, or the port that the program is given.`;
+    ? `It listens on no port: make it listen on ${port}, or check what it is waiting for.`
+    : `It listens on ${others.join(" and ")}, not on ${port}: fix \`ports\` or the program's port setting.`;
 }

@@ -52,8 +52,8 @@ export function waitingContainer({ spec, status }: V1Pod): V1Container | undefin
 export function imageRemedy(container: string): string {
   const name = container === podShell.container ? "shell" : "<name>";
   return (
-    `Bring it to a registry that the cluster reaches, with \`npx orrery images push <registry> ${name}\`, and name ` +
-    `what that prints: --image ${name}=<reference>`
+    `Push it to a registry that the cluster can reach with \`npx orrery images push <registry> ${name}\`, and pass ` +
+    `the printed reference: --image ${name}=<reference>`
   );
 }
 

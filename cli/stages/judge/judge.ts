@@ -34,5 +34,5 @@ export function announce(outcome: RunOutcome, console: Console): void {
 function otherJudgement({ verdict }: Summary, anew: Summary): string {
   const [reason] = [...anew.reasons.map(({ text }) => text), ...anew.objectives.flatMap(({ reason }) => reason ?? [])];
   const why = reason === undefined ? "" : `: ${reason.replace(/\.$/, "")}`;
-  return `the verdict of this run, ${verdict}, stands, though today it would be ${anew.verdict}${why}. Delete its summary.json to have it judged anew.`;
+  return `this run keeps its recorded verdict, ${verdict}, although the current version would report ${anew.verdict}${why}. Delete its summary.json to judge it again.`;
 }

@@ -104,7 +104,7 @@ export class ConductorClient {
       const digest = createHash("sha256").update(body).digest("hex");
       if (digest !== file.sha256) {
         throw new RunFailure(
-          `run ${this.#run}: ${file.path} arrived damaged (sha256 ${digest}, expected ${file.sha256})`,
+          `run ${this.#run}: ${file.path} was corrupted in transfer (sha256 ${digest}, expected ${file.sha256})`,
         );
       }
       await writeInto(folder, file.path, body);
@@ -144,7 +144,7 @@ async function writeInto(folder: string, path: string, body: Buffer): Promise<vo
 function parse<Schema extends z.ZodType>(schema: Schema, body: Buffer, what: string): z.output<Schema> {
   const result = schema.safeParse(JSON.parse(body.toString()));
   if (!result.success) {
-    throw new RunFailure(`the conductor's ${what} is not as agreed: ${result.error.message}`);
+    throw new RunFailure(`the conductor's ${what} has an unexpected format: ${result.error.message}`);
   }
   return result.data;
 }

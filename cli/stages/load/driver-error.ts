@@ -21,7 +21,7 @@ export async function driverError(
   if (name === undefined) return undefined;
   const log = await api.readNamespacedPodLog({ name, namespace, container: "driver", tailLines: 100 });
   if (log.includes("JavaScript heap out of memory")) {
-    return `${name} needed more memory than a driver has. Look at what network.connector keeps, or send fewer and smaller operations with each worker (workload.workers).`;
+    return `${name} ran out of memory. Check what network.connector retains, or send fewer or smaller operations per worker (workload.workers).`;
   }
   const found = log.split("\n").findLast((line) => line.includes('"level":"error"'));
   const { data } = errorLine.safeParse(found === undefined ? undefined : JSON.parse(found));

@@ -29,7 +29,7 @@ export async function stopFailed(
   const ask = () => conductor.status().catch(() => undefined); // no conductor, no better explanation
   const problem = (await ask())?.problem;
   await conductor.stop().catch(() => undefined); // without a conductor there are no faults
-  await stack.configure({ run: undefined }).catch(() => undefined); // the next `pulumi up` is not to begin it again
+  await stack.configure({ run: undefined }).catch(() => undefined); // the next `pulumi up` must not repeat the run
   const explained = problem === undefined ? error : new RunFailure(`run ${run}: ${problem}`, { cause: error });
   if (signals.command.aborted || problem !== undefined) throw explained;
 
@@ -37,7 +37,7 @@ export async function stopFailed(
   let status = await ask();
   while (status?.workers.some(({ doneAtMs }) => doneAtMs !== null) === true && Date.now() < endMs) {
     if (status.state === "complete") {
-      console.warn(`run ${run} failed, and what some of its drivers delivered is judged: ${messageOf(error)}`);
+      console.warn(`run ${run} failed; judging the partial results of its drivers: ${messageOf(error)}`);
       return status;
     }
     await delay(250);
@@ -46,10 +46,10 @@ export async function stopFailed(
   throw explained;
 }
 
-/** True for a run whose load began and which ends, or ended, by itself. */
+/** True for a run whose load started and was not aborted. */
 export const hasResults = (status: RunStatus | undefined): boolean =>
   status !== undefined && status.startAtMs !== null && status.problem === undefined;
 
-/** True for a run that has results, and while nobody can tell because the conductor does not answer. */
+/** True for a run that has results, and if that is unknown because the conductor does not respond. */
 export const mayHaveResults = (conductor: Pick<ConductorClient, "status">): Promise<boolean> =>
   conductor.status().then(hasResults, () => true);

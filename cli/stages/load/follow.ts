@@ -5,11 +5,11 @@ import { describeLive, liveView, smoothRates } from "../../terminal/live.ts";
 import type { ConductorClient } from "./conductor-client.ts";
 
 /**
- * Follows a run that is being deployed, and shows how it gets on.
+ * Shows the progress of a run from its deployment on.
  *
- * @param onStart Is told once the drivers have met
- * @param stop Nobody waits for the run any more; its reason is thrown
- * @returns the run's state once it is complete. One that has a problem never is.
+ * @param onStart Called once all drivers have joined
+ * @param stop Cancels the wait; its reason is thrown
+ * @returns the run's state once it is complete. A run with a problem never completes.
  */
 export async function followRun(
   conductor: Pick<ConductorClient, "status" | "spec">,
@@ -17,8 +17,8 @@ export async function followRun(
   onStart: () => void,
   stop: AbortSignal,
 ): Promise<RunStatus> {
-  const beganMs = Date.now();
-  let hasBegun = false;
+  const startedMs = Date.now();
+  let hasStarted = false;
   let spec: RunSpec | undefined;
   let lastLineMs = 0;
   const steady = smoothRates();
@@ -26,14 +26,16 @@ export async function followRun(
     const status = await conductor.status().catch(() => undefined); // not up yet, or restarting: asked again
     if (status?.state === "complete" && status.problem === undefined) return status;
     if (status !== undefined && status.startAtMs !== null) {
-      if (!hasBegun) {
-        hasBegun = true;
+      if (!hasStarted) {
+        hasStarted = true;
         onStart();
-        const took = formatSeconds((Date.now() - beganMs) / 1000);
-        console.info(`network serves and ${status.workers.length} drivers have met, ${took} after pulumi up began`);
+        const took = formatSeconds((Date.now() - startedMs) / 1000);
+        console.info(
+          `network is ready and ${status.workers.length} drivers have joined, ${took} after pulumi up started`,
+        );
       }
       spec ??= await conductor.spec().catch(() => undefined); // likewise
-      const line = spec === undefined ? "the load begins" : describeLive(steady(liveView(status, spec)));
+      const line = spec === undefined ? "starting the load" : describeLive(steady(liveView(status, spec)));
       if (console.terminal) {
         console.live(line);
       } else if (Date.now() - lastLineMs > 5_000) {

@@ -91,7 +91,5 @@ export async function untilComplete(request: RunRequest, conductor: ConductorCli
     }
     await delay(250);
   }
-  throw new RunFailure(
-    `run ${request.run} did not end in time; \`kubectl logs deployment/${conductorName}\` says more`,
-  );
+  throw new RunFailure(`run ${request.run} timed out; see \`kubectl logs deployment/${conductorName}\``);
 }

@@ -13,7 +13,7 @@ export async function findCluster(loaded: LoadedExperiment, given: CommonOptions
   const name = stackName(loaded.experiment.name, options);
   if ((await storedSettings(name)).target === undefined) await requireWritableProject();
   if (options.target === undefined && options.context === undefined) {
-    console.info(`deploys to ${defaultTarget().reason}; --target or --context name another place`);
+    console.info(`deploying to ${defaultTarget().reason}; use --target or --context to change this`);
   }
   const running = await chosen.module.find(chosen.settings).catch(async (error: unknown) => {
     await requireMachine(chosen); // reports all missing prerequisites, not only the first

@@ -20,7 +20,7 @@ export async function attachToCluster(
 ) {
   await stack.select(cluster);
   if ((await stack.presence(cluster)) === "lost elsewhere") {
-    console.info(`what stack ${stack.name} had deployed to another cluster is gone; it begins anew`);
+    console.info(`the resources of stack ${stack.name} on another cluster no longer exist; deploying from scratch`);
     await stack.forgetDeployed(signals);
   }
 }
@@ -63,7 +63,7 @@ export async function startDeployedStack(
   const name = stackName(experiment, options);
   const stack = await ExperimentStack.open(name, target.pulumi, session.console);
   if (stack !== undefined) return { stack, target };
-  throw refusal(experiment, `there is no stack ${name}.`, "Say where it was deployed: --target or --context.");
+  throw refusal(experiment, `there is no stack ${name}.`, "Specify where it was deployed with --target or --context.");
 }
 
 /** Returns the configuration that points the Pulumi program to an experiment. Standard input is saved to a file first. */

@@ -12,7 +12,7 @@ import { type CommonOptions, type Session, workOptions } from "../../terminal/se
 export type ChosenTarget = Awaited<ReturnType<typeof chooseTarget>>;
 export type PreparedTarget = Awaited<ReturnType<typeof startClusterAndBuildImages>>;
 
-/** The target of commands that name none: what works for this user on this machine, and why it is that one. */
+/** Returns the default target for this user and machine, and the reason for the choice. */
 export function defaultTarget(): { readonly name: TargetName; readonly reason: string } {
   if (process.platform === "linux" && process.getuid?.() === 0) {
     return { name: "local", reason: "the embedded cluster, since this is Linux and you are root" };
@@ -59,7 +59,7 @@ function configOf(target: TargetName, { context, images, options }: TargetSettin
   };
 }
 
-/** Brings up whatever a plan needs so that `pulumi up` can start: tools, cluster, images. */
+/** Installs tools, starts the cluster and builds the images that a plan needs. */
 export async function startClusterAndBuildImages(
   { module, settings, config }: ChosenTarget,
   plan: Plan,
@@ -69,7 +69,7 @@ export async function startClusterAndBuildImages(
   return { ...ready, pulumi: await preparePulumi(session), config };
 }
 
-/** Finds or makes pulumi, without touching any cluster. */
+/** Finds or installs Pulumi, without touching any cluster. */
 export async function preparePulumi(session: Session): Promise<PulumiEnvironment> {
   const options = workOptions(session);
   const home = OrreryHome.fromEnvironment();

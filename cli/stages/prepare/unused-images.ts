@@ -26,7 +26,7 @@ export function unusedImages(
   }
   return idle.map((name) => ({
     path: "--image",
-    rule: `${experiment.name} does not run ${name}, so it changes nothing.`,
+    rule: `${experiment.name} does not run ${name}, so the override has no effect.`,
     fix,
   }));
 }

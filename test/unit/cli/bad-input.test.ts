@@ -69,12 +69,12 @@ describe("bad input ends with exit code 3, one clear error and nothing made", ()
     [
       "a cluster that does not answer",
       () => ["run", "examples/kv.yaml", "--context", "gone"],
-      /127\.0\.0\.1:9 does not answer/,
+      /127\.0\.0\.1:9 is unreachable/,
     ],
     [
       "an image option without a reference",
       () => ["run", "examples/kv.yaml", "--context", "gone", "--image", "kv"],
-      /names no image/,
+      /Expected --image kv=<reference>/,
     ],
     [
       "an image that nothing is called",
@@ -84,13 +84,13 @@ describe("bad input ends with exit code 3, one clear error and nothing made", ()
     [
       "a field changed twice",
       () => ["render", "examples/kv.yaml", "--set", "network.replicas=5", "--set", "network.replicas=7"],
-      /network\.replicas is 5 already/,
+      /network\.replicas is already set to 5/,
     ],
-    ["a field changed in no file", () => ["doctor", "--set", "network.replicas=5"], /--set: there is no file/],
+    ["a field changed in no file", () => ["doctor", "--set", "network.replicas=5"], /--set: requires an experiment file/],
     [
       "a Simulation whose network is not deployed",
       () => ["run", "test/fixtures/keramik/basic.yaml"],
-      /the network "small" is not deployed: .*Name the Network's file too: orrery run small\.yaml basic\.yaml/,
+      /the network "small" is not deployed: .*Pass the Network file too: orrery run small\.yaml basic\.yaml/,
     ],
     ["an option the target does not have", () => ["doctor", "-t", "eks", "-T", "zone=a"], /eks has no option zone/],
     [
@@ -148,8 +148,8 @@ describe("without a cluster", () => {
     const { code, stderr } = await orrery(args, { ...environment, ORRERY_HOEM: "c" });
     expect(code).toBe(0);
     expect(stderr).toMatch(/warning: --image: kv does not run jaeger/);
-    expect(stderr).toMatch(/warning: --repository: it is for --as pulumi-operator/);
-    expect(stderr).toMatch(/warning: nothing reads the variable ORRERY_HOEM/);
+    expect(stderr).toMatch(/warning: --repository: ignored; it applies only to --as pulumi-operator/);
+    expect(stderr).toMatch(/warning: unknown variable ORRERY_HOEM/);
   });
 
   test("a root secret makes manifests whole, and the same file makes the same", async () => {
@@ -164,7 +164,7 @@ describe("without a cluster", () => {
 
   test("preview shows the whole plan and says so", async () => {
     const { code, stdout, stderr } = await orrery(["preview", "examples/kv.yaml"], environment);
-    expect(stderr).toMatch(/no local cluster runs/);
+    expect(stderr).toMatch(/no local cluster is running/);
     expect(stdout).toMatch(/StatefulSet {2}kv/);
     expect(stdout).not.toMatch(/Job/); // `up` deploys the network, without a run
     expect(code).toBe(0);

@@ -56,7 +56,7 @@ test.each(Object.entries(troubles))("%s does not lose the results of a run", asy
   );
   expect(await readFile(join(folder, "worker-0/summary.json"), "utf8")).toBe('{"ok":true}');
   expect(await readFile(join(folder, "experiment.yaml"), "utf8")).toBe("name: kv");
-  expect(warnings).toEqual(Array(2).fill(expect.stringMatching(/asking again for up to 5 min$/)));
+  expect(warnings).toEqual(Array(2).fill(expect.stringMatching(/retrying for up to 5 min$/)));
 });
 
 test("a refusal is not asked again, and a conductor that stays away is an error in the end", async () => {

@@ -116,7 +116,7 @@ describe("orrery compare", () => {
 
   test.each<[string, string[], RegExp]>([
     ["a run that is not there", ["20260101-000000", same[0] ?? ""], /there is no such run/],
-    ["one argument", [same[0] ?? ""], /one argument says not which runs are the baseline/],
+    ["one argument", [same[0] ?? ""], /expected two arguments, baseline and candidate, but got 1/],
     ["runs of another shape", [before[0] ?? "", wider], /workload\.workers: the runs differ in it: 2 in .*, 3 in/],
     [
       "a threshold without unit",

@@ -56,7 +56,7 @@ test("each Simulation runs on the network as it was deployed", async () => {
 
 test("a network that is not deployed, or not any more, is one clear error", async () => {
   const file = await simulation("first.yaml", 1);
-  const message = new RegExp(`the network "${network}" is not deployed: .*${stack}\\. Name the Network's file too`);
+  const message = new RegExp(`the network "${network}" is not deployed: .*${stack}\\. Pass the Network file too`);
   await expect(readExperiment([file], session, { target: "kind" })).rejects.toThrow(message);
   await deploy({ experiment: `${fixtures}/small.yaml` }, undefined);
   await expect(readExperiment([file], session, { target: "kind" })).rejects.toThrow(message);

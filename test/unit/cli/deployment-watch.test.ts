@@ -131,7 +131,7 @@ test("a program that ends is told at once and only once, with its exit code, las
   pods = all({});
   expect((await tenSeconds()).slice(1)).toEqual([
     expect.stringMatching(
-      /^warning: kv-0 and 1 other cannot start: its program \(kv:1\) has ended, with exit code 3\.\n {2}\| open .*directory\n.*`files`/,
+      /^warning: kv-0 and 1 other cannot start: its program \(kv:1\) exited with exit code 3\.\n {2}\| open .*directory\n.*`files`/,
     ),
   ]);
 });

@@ -59,7 +59,7 @@ test.each([
   [
     "does not answer",
     async () => await kubeconfig("http://127.0.0.1:9"),
-    /does not answer.*\s.*PULUMI_K8S_DELETE_UNREACHABLE/,
+    /is unreachable.*\s.*PULUMI_K8S_DELETE_UNREACHABLE/,
   ],
   ["refuses the deletion", async () => await kubeconfig(await refusing()), /is protected/],
   [
@@ -91,7 +91,7 @@ test.each([
 ])("a stack is forgotten, and nothing is deleted, where %s", async (_, access) => {
   const { error, told, changes } = await destroyed(await access());
   expect(error).toBeUndefined();
-  expect(told.at(-1)).toMatch(/is gone, and its data with it/);
+  expect(told.at(-1)).toMatch(/the resources and data of stack .* no longer exist/);
   expect(changes).toEqual(["stack import"]);
 });
 

@@ -24,5 +24,5 @@ test("the error of the driver that failed is told, and nothing where none did", 
   expect(await ask([pod("run-1-0", 0)], log)).toBeUndefined();
   expect(await ask([pod("run-1-0", 137)], "")).toBeUndefined();
   const heap = "FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory\n 1: 0xe1 node\n";
-  expect(await ask([pod("run-1-0", 139)], heap)).toMatch(/^run-1-0 needed more memory/);
+  expect(await ask([pod("run-1-0", 139)], heap)).toMatch(/^run-1-0 ran out of memory/);
 });

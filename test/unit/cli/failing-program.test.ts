@@ -40,8 +40,8 @@ const textFor = (
 test("a program that ends again and again is told with its last lines, and the setting that it lacks", async () => {
   expect(await textFor("unknown flag: --peer\nusage: node")).toBe(
     [
-      "member-0 does not start: its program (registry.test/node:1) has ended 5 times, with exit code 2.",
-      ...["  | unknown flag: --peer", "  | usage: node", "  Mend its settings. Then run the command again."],
+      "member-0 does not start: its program (registry.test/node:1) exited 5 times with exit code 2.",
+      ...["  | unknown flag: --peer", "  | usage: node", "  Fix its settings. Then run the command again."],
     ].join("\n"),
   );
   expect(await textFor("open /var/run/x: Read-only file system")).toContain("readOnlyRootFilesystem: false");
@@ -79,7 +79,7 @@ test("a program that its image does not have is told at the first attempt; one t
     'failed to create containerd task: runc create failed: exec: "nod": executable file not found in $PATH: unknown';
   const missing = pod(1, undefined, { reason: "StartError", exitCode: 128, message });
   const said = await textFor("", [missing]);
-  expect(said).toMatch(/cannot be started: exec: "nod": executable file not found in \$PATH\.\n {2}Mend `command`/);
+  expect(said).toMatch(/cannot be started: exec: "nod": executable file not found in \$PATH\.\n {2}Fix `command`/);
   expect(
     await textFor("", [pod(1, undefined, { reason: "StartError", message: "too many open files" })]),
   ).toBeUndefined();
@@ -100,7 +100,7 @@ test.each([
   [socket("00000000000000000000000001000000", 8080), /8080 of 127\.0\.0\.1 only/],
   [socket("0100007F", 8080) + socket("00000000000000000000000000000000", 8080), /mend `ready`/],
   [socket("00000000", 9090) + socket("00000000", 8080, "01"), /listens on 9090, not on 8080.*`ports`/],
-  ["", /listens on no port: have it listen on 8080/],
+  ["", /listens on no port: make it listen on 8080/],
 ])("where a program listens is told: %j", (sockets, text) => {
   expect(listeningProblem(sockets, 8080)).toMatch(text);
 });
@@ -113,8 +113,8 @@ test("a sidecar or init container that keeps crashing is reported, and an init c
       status: { initContainerStatuses: status?.containerStatuses ?? [] },
     },
   ];
-  expect(await textFor("panic", asInit(pod(5), { restartPolicy: "Always" }))).toContain("has ended 5 times");
-  expect(await textFor("panic", asInit(pod(5)))).toContain("has ended 5 times");
+  expect(await textFor("panic", asInit(pod(5), { restartPolicy: "Always" }))).toContain("exited 5 times");
+  expect(await textFor("panic", asInit(pod(5)))).toContain("exited 5 times");
   expect(
     await textFor("", asInit(pod(5, { terminated: { exitCode: 0, finishedAt: new Date(60_000) } }))),
   ).toBeUndefined();

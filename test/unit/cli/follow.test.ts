@@ -17,7 +17,7 @@ test("a run that is being deployed is followed from its start to its end, whatev
   const { signal } = new AbortController();
   const end = await followRun(conductor, console, () => void told.push("begun"), signal);
   expect(end.state).toBe("complete");
-  expect(told).toEqual(["begun", expect.stringMatching(/drivers have met/)]);
+  expect(told).toEqual(["begun", expect.stringMatching(/drivers have joined/)]);
 });
 
 test("a run with a problem is not complete: it is followed until nobody waits for it", async () => {

@@ -50,7 +50,7 @@ test("a journal that cannot be written is told, and nothing else fails", async (
   await mkdir(journalOf(results, "kv", "r1"), { recursive: true }); // a folder stands in its place
   const warnings: string[] = [];
   const journal = await beginJournal(results, loaded, "r1", { ...quiet, warn: (text) => void warnings.push(text) });
-  await expect.poll(() => warnings.join()).toContain("does not show how run r1 gets on");
+  await expect.poll(() => warnings.join()).toContain("cannot show the progress of run r1");
   journal.console.info("goes on");
   journal.close();
 });

@@ -44,7 +44,7 @@ describe("the words of the OmniPaxos demo", () => {
     const answer = say("get a 8003", { retryMs: 10_000 });
     members.push(...last);
     expect(await answer).toBe("a has no value");
-    await expect(say("get a 8009")).rejects.toThrow("kv-8 does not run now; there are kv-0, kv-1, kv-2");
+    await expect(say("get a 8009")).rejects.toThrow("kv-8 is not running; there are kv-0, kv-1, kv-2");
   });
 
   test("a pod is named by its port as well", async () => {
@@ -66,11 +66,11 @@ describe("the words of the OmniPaxos demo", () => {
 });
 
 test.each([
-  ["put a", /^that is not how it is written: put <key> <value> \[member\]$/],
-  ["put a 1 8001 now", /^that is not how it is written: put/],
-  ["get a 9001", /^"9001" is no member; write 8001 or kv-0 for the first: get/],
-  ["kill", /^that is not how it is written: kill <member>$/],
-  ["reconfigure many", /^the number of members is a number: reconfigure <members>$/],
+  ["put a", /^invalid arguments: put <key> <value> \[member\]$/],
+  ["put a 1 8001 now", /^invalid arguments: put/],
+  ["get a 9001", /^"9001" is not a member; use 8001 or kv-0 for the first: get/],
+  ["kill", /^invalid arguments: kill <member>$/],
+  ["reconfigure many", /^the member count must be a number: reconfigure <members>$/],
   ["toString", /^there is no command "toString"\. Write put, get,/],
 ])("%s is answered by one line and reaches nobody", async (line, message) => {
   const error = await say(line).catch((reason: Error) => reason.message);
@@ -103,7 +103,7 @@ describe("a member that does not serve", () => {
 
   test("is told in its own words in the end", async () => {
     for (const member of members) member.behaviour = "503";
-    await expect(say("put a 1")).rejects.toThrow(/^no member serves now: kv-0: no leader is in reach; kv-1: /);
+    await expect(say("put a 1")).rejects.toThrow(/^no member is available: kv-0: no leader is in reach; kv-1: /);
     await expect(say("put a 1 8001")).rejects.toThrow(/^kv-0: no leader is known$/);
   });
 
@@ -117,7 +117,7 @@ describe("a member that does not serve", () => {
     const [first] = members;
     if (first !== undefined) first.behaviour = "reset";
     await expect(say("put a 1 8001", { retryMs: 60_000 })).rejects.toThrow(
-      /^kv-0 gave no answer: .*may still be applied, `get` shows whether it was$/,
+      /^kv-0 did not respond: .*may still be applied, `get` shows whether it was$/,
     );
     expect(first?.requests).toHaveLength(1);
   });

@@ -60,7 +60,7 @@ describe("at a terminal", () => {
     input.write("wait\r");
     await vi.waitFor(() => expect(carriedOut).toHaveLength(1));
     input.write(keys.interrupt);
-    await vi.waitFor(() => expect(texts.errors).toBe("given up\n"));
+    await vi.waitFor(() => expect(texts.errors).toBe("canceled\n"));
     input.write(`delete everything${keys.interrupt}get a\r`);
     await vi.waitFor(() => expect(texts.output).toContain("get|a\n"));
     input.write(keys.end);

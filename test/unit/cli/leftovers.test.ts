@@ -31,18 +31,18 @@ test.each<[string, NetworkFacts, string | undefined]>([
   ],
   ["its time is not over", { ...over, expires: "2026-12-24T12:01:00.000Z" }, undefined],
   ["its time cannot be read", { ...over, expires: "soon" }, undefined],
-  ["no stack here knows it", { ...forgotten, records: [undefined] }, "it may be somebody else's"],
+  ["no stack here knows it", { ...forgotten, records: [undefined] }, "it may belong to another user"],
   [
     "one of its namespaces is unknown",
     { ...forgotten, records: [{ lastKnown: at("10:00") }, undefined] },
-    "it may be somebody else's",
+    "it may belong to another user",
   ],
-  ["it has volumes", { ...over, volumes: 1 }, "--volumes deletes its volumes with it"],
-  ["a run is under way", { ...over, runs: { newest: at("11:00"), underWay: true } }, "a run is under way"],
+  ["it has volumes", { ...over, volumes: 1 }, "it has volumes; pass --volumes to delete them too"],
+  ["a run is in progress", { ...over, runs: { newest: at("11:00"), underWay: true } }, "a run is in progress"],
   [
     "a stack that was moved to another backend goes on with it",
     { ...forgotten, runs: { newest: at("11:00"), underWay: false } },
-    "a stack somewhere else has used it since then",
+    "a stack on another machine has used it since then",
   ],
 ])("a network stays when %s", (_, facts, reason) => {
   const judged = judgeNetwork(facts, false, now);

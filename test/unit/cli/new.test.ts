@@ -29,6 +29,6 @@ test("nothing is written where one of the files is there", async () => {
   const before = await readdir(cwd);
   const { code, stderr } = await orreryNew("quorum", "--workflow");
   expect(code).toBe(3);
-  expect(stderr).toContain("preview.yml: it is there already, and is not replaced.");
+  expect(stderr).toContain("preview.yml: already exists and will not be overwritten.");
   expect(await readdir(cwd)).toEqual(before);
 });

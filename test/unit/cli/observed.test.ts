@@ -134,7 +134,7 @@ test("what cannot be had is left out and said, and the rest is kept", async () =
     1,
   );
   expect(Object.keys(files)).toEqual(["metrics.json"]);
-  expect(warnings).toEqual(["traces.json is not kept: it has gone"]);
+  expect(warnings).toEqual(["traces.json was not saved: it has gone"]);
 });
 
 test("a series that cannot be had does not take the others along, unless there is none", async () => {
@@ -149,7 +149,7 @@ test("a series that cannot be had does not take the others along, unless there i
   expect(await observedFiles(refuse, watched, run, warn)).toEqual({});
   expect(warnings).toEqual([
     "metrics.json lacks pod_cpu_cores: found duplicate series",
-    "metrics.json is not kept: found duplicate series",
+    "metrics.json was not saved: found duplicate series",
   ]);
 });
 

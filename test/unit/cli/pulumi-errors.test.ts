@@ -35,7 +35,7 @@ test("a preview that fails says why, and that nothing was changed", async () => 
 test("a pulumi that somebody else ended is told as that", async () => {
   const folder = await fakeHome();
   await writeFile(join(folder, "pulumi"), "#!/bin/sh\nkill -KILL $$\n", { mode: 0o755 });
-  await expect(runPulumi({ env: {} }, ["stack", "ls"])).rejects.toThrow("pulumi was ended by SIGKILL from outside");
+  await expect(runPulumi({ env: {} }, ["stack", "ls"])).rejects.toThrow("pulumi was killed by SIGKILL");
 });
 
 test("a file that pulumi cannot write is told like any other", () => {

@@ -121,7 +121,7 @@ describe("a stack that was deployed from another checkout, which has its setting
   test("is refused, with the place of the settings, while it is there", async () => {
     const file = await kubeconfig("first", await stubCluster({ namespaces: { [namespace]: "1b6a" } }));
     const { outcome, changes } = await opened(file, stateOf(file), {}, false);
-    expect(String(outcome)).toMatch(/its settings.*are not here.*copy stacks\/Pulumi/s);
+    expect(String(outcome)).toMatch(/its settings file.*is not in this project.*copy stacks\/Pulumi/s);
     expect(await changes()).toEqual([]);
   });
 });
@@ -140,7 +140,7 @@ test("a stack that has another experiment is refused: it would be replaced, with
   const state = deployedState(stackName, { name: other, uid: "1b6a" }, { kubeconfig: file, context });
   const { outcome, changes } = await opened(file, state);
   expect(String(outcome)).toContain(
-    `its stack would be ${stackName}, which has another experiment, in namespace ${other}`,
+    `its stack would be ${stackName}, which belongs to another experiment in namespace ${other}`,
   );
   expect(await changes()).toEqual([]);
 });
@@ -228,7 +228,7 @@ test("a user who is not root gets a cluster of Docker, and is told all that is m
   onTestFinished(() => void vi.restoreAllMocks());
   vi.stubEnv("PATH", folder);
   const outcome = await setUp(loaded, {}, session()).catch((error: unknown) => error);
-  expect(told).toEqual([expect.stringMatching(/^deploys to kind on your Docker.*needs Linux and root/)]);
+  expect(told).toEqual([expect.stringMatching(/^deploying to kind on your Docker.*needs Linux and root/)]);
   expect(outcome).toBeInstanceOf(EnvironmentError);
   expect(String(outcome)).toMatch(/cannot deploy to the target kind: docker: .*no docker on PATH/);
   expect(String(outcome)).toContain("Install Docker");

@@ -17,7 +17,7 @@ test("every member is asked; one that does not lead is no mistake of the experim
   };
   const request = "PUT /kv/orrery-doctor tried";
   expect(await told({ "member-0": 307, "member-1": 200, "member-2": 307 })).toEqual([
-    `ok: member-0 and member-2 answer ${request} with 307: drivers then ask another member`,
+    `ok: member-0 and member-2 answer ${request} with 307: drivers then retry on another member`,
     `ok: member-1 answers ${request} with 200: success`,
   ]);
   expect(asked).toContainEqual(["member-2", "PUT", "/kv/orrery-doctor", "tried"]);
@@ -26,6 +26,6 @@ test("every member is asked; one that does not lead is no mistake of the experim
   ]);
   expect(await told({ "member-0": 200, "member-1": 403 })).toEqual([
     expect.stringMatching(/^ok: member-0/),
-    expect.stringMatching(/^fail: member-1 answers .*status 403\. Mend network\.operations\.put/),
+    expect.stringMatching(/^fail: member-1 answers .*status 403\. Fix network\.operations\.put/),
   ]);
 });

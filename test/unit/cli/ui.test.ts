@@ -109,7 +109,7 @@ test("runs beside each other have a verdict in words and curves", async () => {
   expect(text).toMatch(/<h1>(Inconclusive|Pass)<\/h1>/);
   expect(text).toContain("Baseline  1 run: kv/20260115-120000");
   expect(text).toContain("Operations answered well per second");
-  expect((await ask(`${page.links.compare}?run=kv/20260116-120000`)).text).toContain("Tick two runs");
+  expect((await ask(`${page.links.compare}?run=kv/20260116-120000`)).text).toContain("Select at least two");
 });
 
 test("a run under way is shown with what there is, as text", async () => {
@@ -119,15 +119,15 @@ test("a run under way is shown with what there is, as text", async () => {
   expect(text).toContain("fault 1");
   expect(text).toContain("&lt;script&gt;alert(1)");
   expect(text).toContain("&lt;b&gt;Unschedulable");
-  expect((await ask(page.links.runs)).text).toContain("Run 20260117-120000 is under way");
+  expect((await ask(page.links.runs)).text).toContain("Run 20260117-120000 is in progress");
   const old = new Date(Date.now() - 60_000);
   await utimes(journal, old, old);
   await expect
     .poll(() => textOf(page.links.now("kv", "20260117-120000")), { timeout: 30_000 })
-    .toContain("Nothing is heard");
+    .toContain("No recent updates");
   expect((await ask(page.links.runs)).text).toContain("orrery collect kv/20260117-120000");
   await rm(join(journal, ".."), { recursive: true });
-  expect((await ask(page.links.now())).text).toContain("No run is under way");
+  expect((await ask(page.links.now())).text).toContain("No run in progress");
 });
 
 test("those who watch are told what has changed", async () => {
@@ -173,7 +173,7 @@ test("the page of a run ends with it; should it end before, the run is told and 
   const note = (text: string) => void said.push(text);
   const session = { console: { ...createConsole(true), terminal: false, info: note, warn: note }, signals: noSignals };
   const close = pageOfRun(results, "kv/20260115-120000", session);
-  await expect.poll(() => said.join(), { timeout: 100_000 }).toContain("can be watched at http://127.0.0.1:");
+  await expect.poll(() => said.join(), { timeout: 100_000 }).toContain("watch the run at http://127.0.0.1:");
   const url = /http\S+/.exec(said.join())?.[0] ?? "";
   expect(await (await fetch(url)).text()).toContain("Open the report");
   await close(true);
@@ -181,6 +181,6 @@ test("the page of a run ends with it; should it end before, the run is told and 
   expect(said).toHaveLength(1);
 
   const closeBroken = pageOfRun(results, "kv/20990101-000000", session);
-  await expect.poll(() => said.join(), { timeout: 100_000 }).toContain("the run goes on");
+  await expect.poll(() => said.join(), { timeout: 100_000 }).toContain("the run continues");
   await closeBroken(true);
 });

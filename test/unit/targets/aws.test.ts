@@ -90,7 +90,7 @@ describe("one clear error before anything", () => {
     const given = { context: "other", images: {}, options: { zone: "a" } };
     const problems = [...settingsProblems("eks", eksModule, given), ...(eksModule.missing?.(given) ?? [])];
     expect(problems.map(({ rule }) => rule)).toEqual([
-      "target eks has a context of its own.",
+      "target eks uses its own context.",
       "target eks has no option zone.",
       "eks needs a region.",
     ]);

@@ -105,7 +105,7 @@ describe("a cluster", () => {
       {
         found: expect.stringMatching(/; ceramic holds 1\.10 CPU, 1024 MiB; old holds 0\.05 CPU, 256 MiB$/),
         fix: expect.stringMatching(
-          /^`npx orrery destroy ceramic --target kind` or `npx orrery destroy old --target kind` makes room/,
+          /^`npx orrery destroy ceramic --target kind` or `npx orrery destroy old --target kind` frees capacity/,
         ),
       },
     ]);

@@ -59,8 +59,8 @@ test("the room of nodes that take pods is what others leave, and experiments amo
 
 /** `/version` answers everybody, so what has expired shows with the first request that takes rights. */
 test.each([
-  [401, "Unauthorized", /refuses the credentials of the kubeconfig[\s\S]*may have expired: log in again/],
-  [403, 'nodes is forbidden: User "me" cannot list', /refuses a request: nodes is forbidden: User "me" cannot list/],
+  [401, "Unauthorized", /rejected the kubeconfig's credentials[\s\S]*may have expired: log in again/],
+  [403, 'nodes is forbidden: User "me" cannot list', /denied a request: nodes is forbidden: User "me" cannot list/],
 ])("credentials that are refused with %i are one clear error", async (code, message, expected) => {
   const status = { kind: "Status", apiVersion: "v1", status: "Failure", message, code };
   const config = await clusterThat((path) =>

@@ -161,7 +161,7 @@ describe("a cluster", () => {
       options: { cpus: "many", disc: "1g", memory: "4" },
     });
     expect(problems.map((problem) => `${problem.path} ${problem.rule}`).sort()).toEqual([
-      '--target-option cpus "many" is not a whole number from 1 to 999.',
+      '--target-option cpus "many" must be an integer from 1 to 999.',
       '--target-option memory "4" is not an amount of memory, e.g. 4096mb or 4g.',
       "--target-option target minikube has no option disc.",
     ]);
@@ -248,7 +248,7 @@ test("a profile is not taken for one of another size", async () => {
   const calls = await fakes([says("profile list *", "profiles-running"), says("addons list *", "addons")]);
   const same = { cpus: "2", memory: "6000mb" };
   expect((await refusal({ ...named, options: { ...same, nodes: "2" } })).message).toMatch(
-    /profile orrery was made with nodes=1; asked for is nodes=2\..*minikube delete -p orrery/s,
+    /profile orrery was created with nodes=1, but you requested nodes=2\..*minikube delete -p orrery/s,
   );
   await minikubeModule.prepare({ ...named, options: same }, deployment, preparing);
   expect((await calls()).filter((call) => /^(start|delete)/.test(call))).toEqual([]);

@@ -33,7 +33,7 @@ test.each([
 ])("%s is refused when another experiment has one of its %s", async (file, plural, kind, name, owner) => {
   expect(await checked(file, { name: "x" }, { [plural]: [of(owner, name)] })).toMatchObject({
     status: "fail",
-    found: `${kind} ${name} is of experiment ${owner}`,
+    found: `${kind} ${name} belongs to experiment ${owner}`,
     fix: expect.stringContaining("another `name:`"),
   });
 });
@@ -41,6 +41,6 @@ test.each([
 test("a group of peers that is called as another part of the experiment is refused", async () => {
   expect(await checked("ceramic.yaml", { "network.groups": "[{name: conductor}]" })).toMatchObject({
     status: "fail",
-    found: "Service orrery-ceramic/conductor would be made twice",
+    found: "Service orrery-ceramic/conductor would be created twice",
   });
 });

@@ -53,7 +53,7 @@ test("volumes that members have already keep their data, and have to be file sys
   expect(await checked(volume({ [ownFileSystem]: "true" }))).toMatchObject({ status: "ok" });
   expect(await checked(volume({}))).toMatchObject({
     status: "fail",
-    found: "1 volumes of the members are folders, and stay so with their data",
+    found: "1 existing member volumes are folders and cannot be converted",
     fix: expect.stringContaining("destroy it first"),
   });
 });
