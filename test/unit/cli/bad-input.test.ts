@@ -86,7 +86,11 @@ describe("bad input ends with exit code 3, one clear error and nothing made", ()
       () => ["render", "examples/kv.yaml", "--set", "network.replicas=5", "--set", "network.replicas=7"],
       /network\.replicas is already set to 5/,
     ],
-    ["a field changed in no file", () => ["doctor", "--set", "network.replicas=5"], /--set: requires an experiment file/],
+    [
+      "a field changed in no file",
+      () => ["doctor", "--set", "network.replicas=5"],
+      /--set: requires an experiment file/,
+    ],
     [
       "a Simulation whose network is not deployed",
       () => ["run", "test/fixtures/keramik/basic.yaml"],

@@ -36,7 +36,7 @@ interface Case {
 test("a run that lost a driver is stopped, and what the others delivered can be judged", async () => {
   const { result, told } = await stop([true, false]);
   expect(result).toMatchObject({ state: "complete" });
-  expect(told).toEqual([expect.stringMatching(/judged: Job "run-r" failed/)]);
+  expect(told).toEqual([expect.stringMatching(/partial results of its drivers: Job "run-r" failed/)]);
 });
 
 test("a run is stopped, and nothing is judged, where nobody delivered or the user interrupted it", async () => {

@@ -84,10 +84,10 @@ test("a program that its image does not have is told at the first attempt; one t
     await textFor("", [pod(1, undefined, { reason: "StartError", message: "too many open files" })]),
   ).toBeUndefined();
   expect(await textFor("", [pod(5, undefined, { reason: "OOMKilled", exitCode: 137 })])).toMatch(
-    /more memory.*137[\s\S]*`memory`/,
+    /exceeded its memory limit.*137[\s\S]*`memory`/,
   );
   expect(await textFor("", [pod(5, undefined, { exitCode: 137 })])).toMatch(
-    /killed 5 times from outside.*137[\s\S]*Look/,
+    /killed 5 times by an external signal.*137[\s\S]*Check/,
   );
   expect(await textFor("", [pod(5, undefined, { exitCode: 0 })])).toMatch(/exit code 0[\s\S]*foreground/);
 });
@@ -98,7 +98,7 @@ const socket = (address: string, port: number, state = "0A") =>
 test.each([
   [socket("0100007F", 8080), /8080 of 127\.0\.0\.1 only/],
   [socket("00000000000000000000000001000000", 8080), /8080 of 127\.0\.0\.1 only/],
-  [socket("0100007F", 8080) + socket("00000000000000000000000000000000", 8080), /mend `ready`/],
+  [socket("0100007F", 8080) + socket("00000000000000000000000000000000", 8080), /fix `ready`/],
   [socket("00000000", 9090) + socket("00000000", 8080, "01"), /listens on 9090, not on 8080.*`ports`/],
   ["", /listens on no port: make it listen on 8080/],
 ])("where a program listens is told: %j", (sockets, text) => {

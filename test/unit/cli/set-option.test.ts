@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { findExperiment } from "../../../cli/pulumi/find-stack.ts";
 import { loadVerb, verbGroups } from "../../../cli/verbs.ts";
 
-const takeExperiments = Object.values(verbGroups).flatMap(Object.keys)
+const takeExperiments = Object.values(verbGroups)
+  .flatMap(Object.keys)
   .filter((usage) => /[<[]experiment/.test(usage))
   .map((usage) => usage.split(" ", 1).join())
   .filter((name) => name !== "results"); // takes the name of a results folder

@@ -22,7 +22,7 @@ test("every member is asked; one that does not lead is no mistake of the experim
   ]);
   expect(asked).toContainEqual(["member-2", "PUT", "/kv/orrery-doctor", "tried"]);
   expect(await told({ "member-0": 307, "member-1": 307 })).toEqual([
-    expect.stringMatching(/^fail: .*status 307, a redirect\. Mend/),
+    expect.stringMatching(/^fail: .*status 307, a redirect\. Fix/),
   ]);
   expect(await told({ "member-0": 200, "member-1": 403 })).toEqual([
     expect.stringMatching(/^ok: member-0/),

@@ -25,7 +25,9 @@ test("a run that was begun can be found with the experiment it had, until it is 
     await forgetUncollected(results, loaded, "20260115-130000");
     await expect(findUncollected(results, "kv/20260115-130000")).rejects.toThrow("There are 20260115-120000");
     await rm(join(results, "kv/20260115-120000.incomplete/experiment.yaml")); // as older versions left it
-    await expect(findUncollected(results, "kv")).rejects.toThrow(/is missing. Copy .* there.*: cp <file> .*yaml$/);
+    await expect(findUncollected(results, "kv")).rejects.toThrow(
+      /is missing. Restore the experiment file.*: cp <file> .*yaml$/,
+    );
   } finally {
     await rm(results, { recursive: true });
   }

@@ -22,7 +22,7 @@ test("an update that Pulumi would begin by deleting what is deployed is refused"
   const other = await access("other", await stubCluster());
 
   await requireSameCluster(deployed, sameSettings);
-  await expect(requireSameCluster(deployed, sameCluster)).rejects.toThrow(/or `npx orrery up`/);
+  await expect(requireSameCluster(deployed, sameCluster)).rejects.toThrow(/or run `npx orrery up`/);
   await expect(requireSameCluster(deployed, other)).rejects.toThrow(/is deployed to another cluster/);
   await requireSameCluster({ ...deployed, namespace: { ...namespace, uid: "gone" } }, other);
 });

@@ -30,5 +30,7 @@ test("no request is prepared for a local cluster that does not run", async () =>
   const index = Array.from({ length: 8192 }, (_, at) => at).find((at) => !taken.includes(linkOf(at).hostAddress)) ?? 0;
   const kubeconfig = await writeKubeconfig(join(folder, "kubeconfig"), "orrery-local", serverOf(index));
   const config = kubeConfigOf({ name: "", kubeconfig, context: "orrery-local" });
-  await expect(config.applyToHTTPSOptions({})).rejects.toThrow(/"orrery-local" is not running.*\s+`npx orrery local up`/);
+  await expect(config.applyToHTTPSOptions({})).rejects.toThrow(
+    /"orrery-local" is not running.*\s+`npx orrery local up`/,
+  );
 });
