@@ -137,7 +137,7 @@ test("a cluster that runs is not taken for one with other nodes or ports", async
   const up = (others: Record<string, string>) =>
     kindModule.prepare({ images: {}, options: { cluster: "x", ...others } }, deployment, preparing);
   await expect(up({ nodes: "3", "http-port": "8080" })).rejects.toThrow(
-    /cluster x was made with nodes=1, http-port=none; asked for is nodes=3, http-port=8080\.[\s\S]*kind down/,
+    /cluster x was created with nodes=1, http-port=none, but you requested nodes=3, http-port=8080\.[\s\S]*kind down/,
   );
   await expect(up({ nodes: "1" })).rejects.toThrow(/kubeconfig .* cannot be read/); // the stand-in writes none
 });
