@@ -3,6 +3,7 @@ import { basename, dirname, isAbsolute, join } from "node:path";
 import { isScalar } from "yaml";
 import { readDocuments, type YamlDocument } from "../documents.ts";
 import { InputError, type Problem, refusal } from "../errors.ts";
+import { digitsLostIn, rawNumber } from "../exact-numbers.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
 import { type Changes, type LoadedExperiment, loadExperiment } from "../load.ts";
 import { parseYaml } from "../parse-yaml.ts";
@@ -54,7 +55,7 @@ const mostRuns = 2_000;
  */
 export async function loadStudy(file: string, changes: Changes = {}): Promise<LoadedStudy> {
   const document = await readStudyFile(file);
-  const parsed = studySchema.safeParse(document.value, parseOptions);
+  const parsed = studySchema.safeParse(withExactValues(document), parseOptions);
   if (!parsed.success) {
     const problems = problemsOf(parsed.error, writtenJsonSchema(studySchema), document.value);
     throw new InputError(problems.map((problem) => placed(problem, document.locate)));
@@ -118,6 +119,19 @@ async function readStudyFile(file: string): Promise<YamlDocument> {
     throw refusal(file, rule, "Write one study a file.");
   }
   return document;
+}
+
+/** Returns the study as written. Numbers in `set` and `vary` that JavaScript would round become raw JSON. */
+function withExactValues(document: YamlDocument): unknown {
+  const exact = (value: unknown, text: unknown, section?: string): unknown => {
+    if (section !== undefined && section !== "set" && section !== "vary") return value;
+    const digits = typeof value === "number" ? digitsLostIn(value, String(text)) : undefined;
+    if (digits !== undefined) return rawNumber(digits);
+    if (typeof value !== "object" || value === null) return value;
+    const entries = Object.entries(value).map(([key, one]) => [key, exact(one, Object(text)[key], section ?? key)]);
+    return Array.isArray(value) ? entries.map(([, one]) => one) : Object.fromEntries(entries);
+  };
+  return exact(document.value, document.texts);
 }
 
 const misfit = (document: YamlDocument, path: Path, rule: string, fix: string): InputError =>

@@ -33,6 +33,23 @@ test("every combination is an experiment with its values", async () => {
   ]);
 });
 
+test("integers above 2^53 stay exact in vary and set", async () => {
+  await cp("examples/custom.yaml", join(folder, "custom.yaml"));
+  const file = join(folder, "amounts.yaml");
+  const lines = [
+    "schema: orrery/study/v1",
+    "experiment: custom.yaml",
+    "set: {network.operations.pay: {post: /pay, json: {fees: [1000000000000000001, 1.50]}}}",
+    "vary: {network.operations.pay.json.amount: [9007199254740992, 9007199254740993]}",
+  ];
+  await writeFile(file, lines.join("\n"));
+  const { vary, points } = await loadStudy(file);
+  expect(Object.values(vary)).toEqual([["9007199254740992", "9007199254740993"]]);
+  expect(points[1]?.loaded.experiment.network).toMatchObject({
+    operations: { pay: { json: { amount: "{9007199254740993}", fees: ["{1000000000000000001}", 1.5] } } },
+  });
+});
+
 test.each([
   [["vary: {network.replicas: [3, 90]}"], "members.yaml:3 network.replicas"],
   [["vary: {network.replica: [3]}"], 'unknown key "replica"'],
