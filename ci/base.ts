@@ -24,7 +24,7 @@ export async function baseGraphs(project: string, base: string, request: GraphRe
     const there = join(tree, prefix);
     const others = await linkPackages(await git(project, ["rev-parse", "--show-toplevel"]), tree);
     const graphs = await render(there, request, others).catch((cause: unknown) => {
-      const fix = "Put right what it says, or name another commit with --base.";
+      const fix = "Fix the reported problem, or choose another commit with --base.";
       throw new EnvironmentError(`The base commit ${base} cannot be rendered: ${messageOf(cause)}`, fix, { cause });
     });
     return graphs.map((graph) =>

@@ -105,11 +105,11 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     /unknown revision|ambiguous argument|not a valid|unable to resolve|bad (revision|object)|invalid reference|exited with 1:\s*$/i,
     "Check out the whole history (actions/checkout with fetch-depth: 0) and name the base with --base origin/main.",
   ],
-  [/not a git repository/, "Give the command in a git repository."],
+  [/not a git repository/, "Run the command in a git repository."],
   [/ENOENT/, "Install git."],
 ];
 
 function gitFailure(said: string, cause?: unknown): EnvironmentError {
-  const fix = remedies.find(([pattern]) => pattern.test(said))?.[1] ?? "Put this right, and give the command again.";
+  const fix = remedies.find(([pattern]) => pattern.test(said))?.[1] ?? "Fix this, then run the command again.";
   return new EnvironmentError(`The change cannot be read from git: ${said}`, fix, { cause });
 }

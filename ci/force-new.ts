@@ -26,7 +26,7 @@ export async function withKubernetesPlugin<Result>(
   const child = spawn(program, { stdio: ["ignore", "pipe", "inherit"] });
   try {
     const ended = once(child, "exit").then(([code]) => {
-      throw new EnvironmentError(`${program} ended with ${code}.`, "Its own message is above.");
+      throw new EnvironmentError(`${program} exited with ${code}.`, "Its own message is above.");
     });
     const [port] = await Promise.race([once(createInterface(child.stdout), "line"), ended]);
     ended.catch(() => undefined); // from here on its answers tell

@@ -55,8 +55,8 @@ export async function postPreview(event: unknown, preview: Preview, access: GitH
     throw new InputError([
       {
         path: "head",
-        rule: `the preview is of commit ${preview.head}, the event of ${origin.head_sha}.`,
-        fix: "Check out the pull request's own head commit in the job that makes the preview.",
+        rule: `the preview is for commit ${preview.head}, but the event is for ${origin.head_sha}.`,
+        fix: "Check out the pull request's own head commit in the job that creates the preview.",
       },
     ]);
   }
@@ -109,7 +109,7 @@ async function explained<Result>(action: () => Promise<Result>): Promise<Result>
   } catch (error) {
     if (error instanceof Error && "status" in error) {
       throw new EnvironmentError(
-        `GitHub answered ${String(error.status)}: ${error.message}`,
+        `GitHub returned ${String(error.status)}: ${error.message}`,
         "The job needs `permissions: pull-requests: write` and its own GITHUB_TOKEN.",
         { cause: error },
       );

@@ -47,7 +47,8 @@ function page(preview: Preview, groups: readonly Group[], detailed: ReadonlySet<
     group[0].data.filter(isLost).map((change) => `> - ${names(group)}: ${told(change)}`),
   );
   if (lost.length > 0) {
-    const title = "> Data on volumes could not be used any more; `orrery up` refuses this without `--discard-data`:";
+    const title =
+      "> Existing data on volumes would become unusable; `orrery up` refuses this without `--discard-data`:";
     parts.push(["> [!CAUTION]", title, ...lost].join("\n"));
   }
   const risky = groups.flatMap((group) =>
@@ -64,7 +65,7 @@ function page(preview: Preview, groups: readonly Group[], detailed: ReadonlySet<
   parts.push(...groups.map((group) => section(group, detailed.has(group))));
   if (preview.images.length > 0) {
     const list = preview.images.map(({ name, because }) => `- ${code(name)}: ${because.map(code).join(", ")}`);
-    parts.push(["### Images that are built anew", "Pods that run them are rolled.", "", ...list].join("\n"));
+    parts.push(["### Images that are rebuilt", "Pods that run them are rolled.", "", ...list].join("\n"));
   }
   if (preview.unchanged.length > 0) {
     parts.push(`Unchanged: ${preview.unchanged.map(code).join(", ")}.`);
@@ -78,7 +79,7 @@ function section(group: Group, detailed: boolean): string {
   const [stack] = group;
   const head = `### ${names(group)}`;
   const targets = group.map(({ target }) => code(target)).join(", ");
-  const origin = `${code(stack.experiment)} on ${targets}, ${stack.source === "engine" ? "asked of the cluster" : "rendered without a cluster"}`;
+  const origin = `${code(stack.experiment)} on ${targets}, ${stack.source === "engine" ? "previewed against the cluster" : "rendered without a cluster"}`;
   if (stack.error !== undefined) {
     return [head, origin, "**The preview failed:**", fence(stack.error)].join("\n\n");
   }
@@ -131,10 +132,10 @@ function totals(group: Group): string {
   const money = (value: number | null) => (value === null ? "–" : `$${value.toFixed(2)}`);
   for (const { target, costPerHour } of group) {
     if (costPerHour === undefined) continue;
-    const name = `estimated cost an hour, a cluster on ${code(target)} for it alone`;
+    const name = `estimated cost per hour of a dedicated cluster on ${code(target)}`;
     lines.push(`| ${name} | ${money(costPerHour.before)} | ${money(costPerHour.after)} |`);
   }
-  return ["| in all | before | after |", "| --- | ---: | ---: |", ...lines].join("\n");
+  return ["| total | before | after |", "| --- | ---: | ---: |", ...lines].join("\n");
 }
 
 function details({ changes }: StackPreview): string {

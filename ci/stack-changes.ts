@@ -33,7 +33,7 @@ async function stackChange(
 ): Promise<StackChange> {
   const { stack, experiment, target } = (now ?? old) as StackGraph;
   const { costPerHour } = await targetProgram(target);
-  const missing = `Nothing to compare with: at the base commit ${base.slice(0, 10)} it cannot be rendered:`;
+  const missing = `Nothing to compare with: it cannot be rendered at the base commit ${base.slice(0, 10)}:`;
   const error = now?.error ?? (old?.error && `${missing}\n${old.error}`);
   const { data } = now ?? {};
   return { stack, experiment, target, before: old?.graph, after: now?.graph, data, error, costPerHour };

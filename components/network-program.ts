@@ -17,7 +17,7 @@ export function networkProgram(
   parent: pulumi.Resource,
 ): Program {
   if (callers.length === 0) {
-    const rule = "nobody could send an operation.";
+    const rule = "no operation could be sent.";
     throw new ConfigError(name, "callers", callers, rule, "Name the drivers' labels.");
   }
   const owner = { instance: experiment.name, name: label, component: "network" };

@@ -29,7 +29,7 @@ export async function accountFacts(
   const unusable = zones?.filter((zone) => !usable.includes(zone)) ?? [];
   if (unusable.length > 0) {
     throw new pulumi.RunError(
-      `orrery-eks:cluster.zones: this account has no zone ${unusable.join(", ")} for EKS in ${region}, but ${usable.join(", ")}.`,
+      `orrery-eks:cluster.zones: this account cannot use zone ${unusable.join(", ")} for EKS in ${region}; available zones: ${usable.join(", ")}.`,
     );
   }
   const { partition } = await getPartition({}, options);

@@ -88,24 +88,30 @@ const awsDocs = "aws configure sso && aws sso login, or AWS_PROFILE, or AWS_ACCE
 function credentialsError(result: ExecResult): EnvironmentError {
   const text = result.stderr;
   if (/ExpiredToken|expired/i.test(text)) {
-    return new EnvironmentError("The AWS credentials have expired.", "Renew them: aws sso login, or your own way.");
+    return new EnvironmentError(
+      "The AWS credentials have expired.",
+      "Renew them with aws sso login or your usual method.",
+    );
   }
   if (/Unable to locate credentials|NoCredentials/i.test(text)) {
-    return new EnvironmentError("There are no AWS credentials.", `Provide some: ${awsDocs}.`);
+    return new EnvironmentError("There are no AWS credentials.", `Provide credentials: ${awsDocs}.`);
   }
   if (text.includes("Error loading SSO Token")) {
-    return new EnvironmentError("Nobody has logged in to AWS on this machine yet.", "Log in: aws sso login");
+    return new EnvironmentError("No AWS login was found on this machine.", "Log in: aws sso login");
   }
   if (/InvalidClientTokenId|SignatureDoesNotMatch|AuthFailure/.test(text)) {
-    return new EnvironmentError(`AWS refuses the credentials: ${tail(result, 1)}`, `Provide others: ${awsDocs}.`);
+    return new EnvironmentError(
+      `AWS rejected the credentials: ${tail(result, 1)}`,
+      `Provide valid credentials: ${awsDocs}.`,
+    );
   }
   return failed(["sts", "get-caller-identity"], result);
 }
 
 function failed(args: readonly string[], result: ExecResult): EnvironmentError {
   return new EnvironmentError(
-    `aws ${args.join(" ")} ended with ${result.code}: ${tail(result, 2)}`,
-    "See that the network and the rights of these credentials allow it.",
+    `aws ${args.join(" ")} exited with ${result.code}: ${tail(result, 2)}`,
+    "Check network access and the permissions of these credentials.",
   );
 }
 
@@ -117,7 +123,7 @@ function parse<Schema extends z.ZodType>(
   const parsed = schema.safeParse(readJson(result.stdout));
   if (parsed.success) return parsed.data;
   throw new EnvironmentError(
-    `aws ${args.slice(0, 2).join(" ")} answered something unknown: ${result.stdout.trim().slice(0, 200) || "nothing"}.`,
+    `aws ${args.slice(0, 2).join(" ")} returned unexpected output: ${result.stdout.trim().slice(0, 200) || "nothing"}.`,
     "Use version 2 of the AWS command line.",
     { cause: parsed.error },
   );

@@ -12,8 +12,8 @@ import { placeOf } from "./place.ts";
 export const eksModule: TargetModule = {
   takesImages: false,
   options: z.strictObject({
-    cluster: z.string().optional().describe("name of the cluster, orrery"),
-    region: z.string().optional().describe("AWS region of the cluster, that of AWS_REGION"),
+    cluster: z.string().optional().describe("cluster name (default: orrery)"),
+    region: z.string().optional().describe("AWS region of the cluster (default: AWS_REGION)"),
     ...clusterOptions,
   }),
   ownContext: true,
@@ -43,7 +43,7 @@ export const eksModule: TargetModule = {
       connection,
       networkPolicyEnforced: true,
       versions: { eks: version },
-      afterwards: `the cluster ${cluster} goes on and costs money; \`pulumi -C eks destroy --run-program\` takes it down`,
+      afterwards: `the cluster ${cluster} is still running and costs money; \`pulumi -C eks destroy --run-program\` deletes it`,
     };
   },
   load: async (_settings, names) => {
@@ -57,7 +57,7 @@ async function requireCluster(cluster: string, region: string, signal: AbortSign
   if (found === undefined) {
     throw new EnvironmentError(
       `There is no EKS cluster ${cluster} in ${region}.`,
-      "Make it, with a look at its cost first: pulumi -C eks preview && pulumi -C eks up (eks/README.md)",
+      "Review its cost, then create it: pulumi -C eks preview && pulumi -C eks up (eks/README.md)",
     );
   }
   if (found.status !== "ACTIVE") {

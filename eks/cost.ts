@@ -92,8 +92,5 @@ export function describeCost(settings: ClusterSettings): string {
   const unknown = lines.filter((line) => line.perHour === undefined).map((line) => line.what);
   const parts = lines.map((line) => `${line.what} ${line.perHour === undefined ? "?" : `$${line.perHour.toFixed(3)}`}`);
   const without = unknown.length === 0 ? "" : ` without ${unknown.join(", ")}, whose price is not in eks/cost.ts`;
-  return (
-    `estimate: $${sum.toFixed(2)} an hour${without} (${parts.join(", ")}); list prices of ${prices.region}, ` +
-    `${prices.asOf}, before data transfer, load balancers and volumes; tagged to live ${settings.ttl}`
-  );
+  return `estimate: $${sum.toFixed(2)} an hour${without} (${parts.join(", ")}); list prices of ${prices.region}, ${prices.asOf}, excluding data transfer, load balancers and volumes; tagged with a TTL of ${settings.ttl}`;
 }

@@ -8,18 +8,14 @@ import { placeOf } from "./place.ts";
 /** This machine, the AWS credentials, and the state of the cluster. */
 export async function eksPreflight(settings: TargetSettings): Promise<readonly Check[]> {
   const machine = await doctor(OrreryHome.fromEnvironment(), { target: "context" });
-  const credentials = await attempt(
-    "credentials",
-    "AWS credentials that are valid",
-    async () => (await callerIdentity()).arn,
-  );
+  const credentials = await attempt("credentials", "valid AWS credentials", async () => (await callerIdentity()).arn);
   const { cluster: name, region } = placeOf(settings);
   if (credentials.status === "fail" || region === "") return [...machine, credentials];
   const cluster = await attempt("cluster", "an EKS cluster that is ACTIVE", async () => {
     const found = await clusterStatus(name, region);
     const state = found === undefined ? "none" : `${found.status}, Kubernetes ${found.version}`;
     const text = `${name} in ${region}: ${state}`;
-    return found?.status === "ACTIVE" ? text : { found: text, fix: "Make it: pulumi -C eks up (eks/README.md)" };
+    return found?.status === "ACTIVE" ? text : { found: text, fix: "Create it: pulumi -C eks up (eks/README.md)" };
   });
   return [...machine, credentials, cluster, ...(cluster.status === "fail" ? await quotaChecks(region) : [])];
 }

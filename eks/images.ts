@@ -36,7 +36,7 @@ export class PublishedImages extends pulumi.ComponentResource {
     const references: Record<string, pulumi.Output<string>> = {};
     for (const { name: image, tag, arch, base, compiles } of args.contexts) {
       if (compiles !== true && arch !== nodes) {
-        const fix = `write the contexts on a machine of ${nodes}, or choose other instance types`;
+        const fix = `write the build contexts on a machine with architecture ${nodes}, or choose other instance types`;
         throw new pulumi.RunError(`${name}: ${image} holds programs for ${arch}, and the nodes are ${nodes}; ${fix}`);
       }
       const repository = args.repositories[image];

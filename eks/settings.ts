@@ -36,11 +36,15 @@ export const clusterSettingsSchema = z
     /** Planned lifetime, e.g. `8h`; a tag on everything, for whoever sweeps the account. */
     ttl: z.string().regex(/^\d+[hd]$/, "is not a time to live, e.g. 8h or 2d"),
     /** Address ranges that may reach the API server, that of the machine which makes the cluster among them. */
-    apiAccess: z.array(cidr.refine((range) => !range.endsWith("/0"), "opens the API server to everybody")).default([]),
+    apiAccess: z
+      .array(cidr.refine((range) => !range.endsWith("/0"), "opens the API server to the whole internet"))
+      .default([]),
     /** The API server answers inside the VPC only: the cluster is made, and used, from a machine there. */
     private: z.boolean().default(false),
     /** Address ranges that may reach web apps, through an ingress controller; with none there is no such controller. */
-    ingressAccess: z.array(cidr.refine((range) => !range.endsWith("/0"), "opens web apps to everybody")).default([]),
+    ingressAccess: z
+      .array(cidr.refine((range) => !range.endsWith("/0"), "opens web apps to the whole internet"))
+      .default([]),
     /** Folder that `orrery images context` wrote; its images are built and pushed to the cluster's repositories. */
     contexts: z.string().min(1).optional(),
   })
@@ -50,7 +54,8 @@ export const clusterSettingsSchema = z
   })
   .refine(({ apiAccess, private: isPrivate }) => isPrivate === (apiAccess.length === 0), {
     path: ["apiAccess"], // what is made inside the cluster comes after what costs money
-    error: "names who reaches the API server, e.g. 203.0.113.7/32; without any, set private and work inside the VPC",
+    error:
+      "must list the address ranges that may reach the API server, e.g. 203.0.113.7/32; to allow none, set private and work inside the VPC",
   });
 
 export type ClusterSettings = z.output<typeof clusterSettingsSchema>;

@@ -1,5 +1,5 @@
-# Which faults does a key-value store not survive? Faults are tried for 15 minutes. What breaks it is written to found/, each with the
-# shortest experiment that shows it.
+# Which faults does a key-value store not survive? The search runs for 15 minutes and writes each failure to found/, with the
+# shortest experiment that reproduces it.
 schema: orrery/study/v1
 experiment: kv.yaml
 break: { with: [kill, pause, partition, delay], atOnce: 2, for: 15m }

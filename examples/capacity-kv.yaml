@@ -1,5 +1,5 @@
-# How many writes a second can three members with a twentieth of a processor each take? So little that they are at their limit
-# long before the drivers and the machine are.
+# How many writes per second can three members handle with 5 % of a CPU core each? With so little CPU, they reach their limit
+# long before the drivers and the machine do.
 schema: orrery/study/v1
 experiment: kv.yaml
 set:

@@ -1,4 +1,4 @@
-# Ten peers in two groups that differ in what they get, connected at random; their index is read as well.
+# Ten randomly connected peers in two groups with different resources. The load also queries their index.
 schema: orrery/v1
 name: ceramic-10
 seed: 7

@@ -1,4 +1,4 @@
-# Keramik's ceramic-anchoring-benchmark on two peers with a chain and an anchor service of their own.
+# Keramik's ceramic-anchoring-benchmark on two peers, with a local chain and anchor service.
 schema: orrery/v1
 name: ceramic-anchoring
 seed: 7

@@ -1,4 +1,4 @@
-# A Ceramic network of three peers, js-ceramic over kubo: writes at every peer, followed to all of them.
+# A Ceramic network of three peers, js-ceramic over kubo. Every peer receives writes, and their replication to all peers is tracked.
 schema: orrery/v1
 name: ceramic
 seed: 7

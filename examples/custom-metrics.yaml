@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# What a program says of itself, as objectives: the time that etcd takes to write its log to the disk, from its own metrics, and a line
-# that it must never write. Its leader is killed as soon as a member has saved a snapshot. The report draws all of it beside each other.
+# Objectives on application metrics and logs: the time that etcd takes to write its log to disk, and a log line that must never
+# appear. The leader is killed as soon as a member has saved a snapshot. The report shows all of this side by side.
 schema: orrery/v1
 name: etcd-metrics
 seed: 7
 network:
   system: custom
-  image: { packages: [etcd-server] } # or an image of a registry: quay.io/coreos/etcd:v3.4.23
+  image: { packages: [etcd-server] } # or an image from a registry: quay.io/coreos/etcd:v3.4.23
   replicas: 3
   command:
     - etcd

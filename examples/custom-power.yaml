@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# All members of etcd lose their power at once: what was not synced to disk is gone. etcd syncs each write before it answers, so
-# none is lost. With --unsafe-no-fsync among its arguments the verdict is fail, though a kill would not find that.
+# All etcd members lose power at once, which discards data that was not synced to disk. etcd syncs each write before it responds,
+# so no write is lost. With the argument --unsafe-no-fsync the run fails; a kill fault would not detect that problem.
 schema: orrery/v1
 name: etcd-power
 seed: 7
 network:
   system: custom
-  image: { packages: [etcd-server] } # or an image of a registry: quay.io/coreos/etcd:v3.4.23
+  image: { packages: [etcd-server] } # or an image from a registry: quay.io/coreos/etcd:v3.4.23
   replicas: 3
   command:
     - etcd

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# Redis with two replicas, asked in its own language by connectors/redis.ts. Its primary keeps nothing on disk: once killed it comes back
-# empty, the replicas copy that, and the verdict is fail. With a log on disk it is pass:
+# Redis with two replicas, called over its own protocol by connectors/redis.ts. The primary stores nothing on disk: after a kill it
+# restarts empty, the replicas copy the empty state, and the run fails. With a log on disk, the run passes:
 #   npx orrery run examples/custom-redis.yaml --set network.env.LOG=yes
 schema: orrery/v1
 name: redis

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# A service of one's own that copies its data to the others too late. The verdict is fail: it finds the old values that
-# other members still answer with, and the writes that are gone with a member that was killed. Its own metric is judged, too.
+# A custom service that replicates its data too late. The run fails: it detects stale reads from the other members, and writes
+# that are lost when a member is killed. An objective also checks an application metric.
 schema: orrery/v1
 name: notes
 network:

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# Old values from etcd: reads of its second API ask one member, which may not know yet that others have gone on without it.
-# The verdict is fail, and the report draws the shortest history that proves it. With quorum=true it is pass:
+# Stale reads from etcd: a v2 API read is served by one member, which may not know yet that the others have moved on without it.
+# The run fails, and the report shows the shortest history that proves it. With quorum=true, the run passes:
 #   npx orrery run examples/custom-stale-reads.yaml --set 'network.operations.get.get=/v2/keys/{key}?quorum=true'
 schema: orrery/v1
 name: etcd-v2
 seed: 7
 network:
   system: custom
-  image: { packages: [etcd-server] } # or an image of a registry: quay.io/coreos/etcd:v3.4.23
+  image: { packages: [etcd-server] } # or an image from a registry: quay.io/coreos/etcd:v3.4.23
   replicas: 3
   command:
     - etcd

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# A new version of etcd while it serves: one member first, then all. The leader is killed while versions are mixed.
+# A rolling upgrade of etcd under load: one member first, then all. The leader is killed while versions are mixed.
 schema: orrery/v1
 name: etcd-upgrade
 seed: 7
@@ -35,7 +35,7 @@ workload:
   arrival: { rate: 100/s }
   phases: { warmup: 3s, measure: 60s }
   parameters: { keys: 1000 }
-actions: # the next version has other settings here; another program has another `image`
+actions: # this upgrade only changes settings; set `image` to upgrade the program
   - { at: 5s, upgrade: { env: { ETCD_SNAPSHOT_COUNT: "5000" }, members: 1 } }
   - { at: 25s, upgrade: { env: { ETCD_SNAPSHOT_COUNT: "5000" } } }
 faults:

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# A network of programs that know nothing of Orrery: etcd, spoken to through its JSON gateway. Its leader is killed.
+# A network of unmodified programs: etcd, called through its JSON gateway. Its leader is killed.
 schema: orrery/v1
 name: etcd
 seed: 7
 network:
   system: custom
-  image: { packages: [etcd-server] } # or an image of a registry: quay.io/coreos/etcd:v3.4.23
+  image: { packages: [etcd-server] } # or an image from a registry: quay.io/coreos/etcd:v3.4.23
   replicas: 3
   command:
     - etcd

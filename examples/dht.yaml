@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# How fast are provider records published and found? 24 members in three fleets that differ in their client. One member
-# after the other publishes a record, and all others look it up at once. Buckets are small, so lookups have to hop.
+# How fast are provider records published and found? 24 members in three fleets with different clients. Members take turns
+# publishing a record, and all others look it up at once. Buckets are small, so lookups need several hops.
 schema: orrery/v1
 name: dht
 seed: 7

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# A replicated key-value store whose members change while it serves: three, then five, then three again. The leader is
-# killed while the new members come. No write may be lost, and no operation may fail.
+# A replicated key-value store whose membership changes under load: three members, then five, then three again. The leader is
+# killed while the new members join. No write may be lost, and no operation may fail.
 schema: orrery/v1
 name: kv-members
 seed: 7

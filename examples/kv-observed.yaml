@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# The key-value store, watched: Prometheus scrapes it, and one operation in twenty is traced from driver to member.
+# The key-value store with observability: Prometheus scrapes it, and one operation in twenty is traced from driver to member.
 schema: orrery/v1
 name: kv-observed
 seed: 7

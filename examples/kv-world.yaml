@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# Five members on five continents. Packets between them take as long as between regions of a cloud; then the leader is cut
-# off from all others for a while, and later a third of the links lose packets. See docs/network-faults.md.
+# Five members on five continents, with the latencies between cloud regions. The leader is partitioned from all other members
+# for a while, and later a third of the links lose packets. See docs/network-faults.md.
 schema: orrery/v1
 name: kv-world
 seed: 11

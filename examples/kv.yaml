@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# Three members of a replicated key-value store, a tenth of the load writes; the leader is killed at half time.
-# Every acknowledged write is followed until it shows at every member, the killed one included.
+# A replicated key-value store with three members and 10 % writes. The leader is killed halfway through the run.
+# Every acknowledged write is tracked until it reaches every member, including the killed one.
 schema: orrery/v1
 name: kv
 seed: 7

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# How old is what a peer sees? Twenty peers write once a second and pass on what they receive. A third of them is cut off
-# from the others for ten seconds, and must have caught up soon after. With peers: 100 the same file describes a hundred.
+# How stale is the data that a peer sees? Twenty peers write once a second and forward what they receive. A third of them are
+# partitioned for ten seconds and must catch up soon afterwards. Set peers: 100 to run the same experiment with a hundred.
 schema: orrery/v1
 name: mesh
 seed: 7
 network: {system: mesh, peers: 20, graph: random}
 workload:
-  operations: {read: 1, write: 1}                    # probes: can a peer be used, whatever its links do?
+  operations: {read: 1, write: 1}                    # probes: is a peer usable, regardless of its links?
   arrival: {rate: 20/s}
   phases: {warmup: 5s, measure: 60s}
 faults:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
-# What three GoQuorum nodes get through, and whether the driver is what limits them: before the load it sends as fast as it
-# can, in turns with a raw sender that has signed its transfers before.
+# Measures the throughput of three GoQuorum nodes, and whether the driver is the bottleneck: before the load, the driver sends
+# as fast as it can, alternating with a raw sender of pre-signed transfers.
 schema: orrery/v1
 name: quorum-throughput
 seed: 9

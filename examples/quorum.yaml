@@ -20,4 +20,4 @@ workload:
 objectives:
   - {metric: success_ratio, min: 0.99}
   - {metric: transfer.latency.p90, max: 5s}
-observe: {replication: {deadline: 10s}} # until a block with the transaction shows at every node
+observe: {replication: {deadline: 10s}} # until a block with the transaction reaches every node

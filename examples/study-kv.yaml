@@ -1,4 +1,4 @@
-# How do latency and recovery of a key-value store change with its members and its load? The leader is killed in every run.
+# How do latency and recovery of a key-value store change with its size and load? The leader is killed in every run.
 schema: orrery/study/v1
 experiment: kv.yaml
 set:

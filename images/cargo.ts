@@ -54,7 +54,7 @@ async function forgetOtherClones(manifest: string, target: string, options: Exec
   await run("mkdir", ["-p", target], options);
   if ((await readdir(target)).includes("release")) {
     const name = /^name = "(.+)"$/m.exec(await readFile(manifest, "utf8"))?.[1];
-    if (name === undefined) throw new Error(`${manifest} must say the crate's name`);
+    if (name === undefined) throw new Error(`${manifest} must declare the crate's name`);
     await run("cargo", ["clean", "--release", "--locked", "--manifest-path", manifest, "--package", name], options);
   }
   await writeFile(note, manifest);
@@ -69,7 +69,7 @@ async function forgetOtherClones(manifest: string, target: string, options: Exec
 export async function requireRust(crate: string, environment: NodeJS.ProcessEnv = process.env): Promise<void> {
   const manifest = await readFile(join(sourceRoot, crate, "Cargo.toml"), "utf8");
   const min = /^rust-version = "([\d.]+)"$/m.exec(manifest)?.[1];
-  if (min === undefined) throw new Error(`${crate}/Cargo.toml must say its rust-version`);
+  if (min === undefined) throw new Error(`${crate}/Cargo.toml must declare its rust-version`);
   const { env, ...user } = await rustUser(environment);
   const pattern = /^cargo (\d+\.\d+\.\d+)/m;
   const found = await findProgram({ command: ["cargo", "--version"], pattern, min }, env, user);

@@ -63,7 +63,7 @@ export async function pushWithDocker(
       await command("load", "--input", image.archive);
       await command("tag", image.reference, tagged);
       const [, digest] = /digest: (sha256:[0-9a-f]{64})/.exec(await command("push", tagged)) ?? [];
-      if (digest === undefined) throw new Error(`docker push of ${tagged} says no digest`);
+      if (digest === undefined) throw new Error(`docker push of ${tagged} reported no digest`);
       return `${registry.prefix}/${image.name}@${digest}`;
     };
     const pushing = runTask(progress, `push ${tagged}`, push, { detail: (reference) => reference });
@@ -102,6 +102,6 @@ function failure(name: string, output: string): EnvironmentError {
   const tail = stripVTControlCharacters(output).trim().split("\n").slice(-12).join("\n");
   return new EnvironmentError(
     `Docker could not build the image ${name}:\n${tail}`,
-    "Compilers in containers download what they need: see that Docker's containers reach the internet, and that its disk is not full.",
+    "Builds in containers download their dependencies: check that Docker's containers can reach the internet and that its disk is not full.",
   );
 }

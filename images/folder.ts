@@ -14,7 +14,7 @@ export function buildFileIn(folder: string): string {
   const file = ["Dockerfile", "Containerfile"].map((name) => join(folder, name)).find((path) => existsSync(path));
   if (file !== undefined) return file;
   const rule = `there is no Dockerfile in ${folder}.`;
-  throw new InputError([{ path: "network.image.build", rule, fix: "Paths begin at the experiment's folder." }]);
+  throw new InputError([{ path: "network.image.build", rule, fix: "Paths are relative to the experiment's folder." }]);
 }
 
 /**

@@ -98,7 +98,7 @@ async function install(part: NpmProject, cwd: string, signal: AbortSignal | unde
   };
   await npm(
     ["ci", "--ignore-scripts", "--omit=dev", "--os=linux", `--cpu=${process.arch}`], // that of the image
-    `The packages of ${part.project} cannot be had`,
+    `The packages of ${part.project} cannot be installed`,
     "Check that npm can reach its registry (npm ping), then try again.",
   );
   for (const name of part.rebuild ?? []) {

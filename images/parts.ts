@@ -42,7 +42,7 @@ export function sourcesOf(part: Extract<ImagePart, { kind: "cargo" | "tool" }>):
 
 function toolOf(program: string): ToolSpec {
   const tool = Object.values<ToolSpec>(tools).find(({ programs }) => programs.includes(program));
-  if (tool === undefined) throw new Error(`${program} is a program of no tool`);
+  if (tool === undefined) throw new Error(`no tool provides the program ${program}`);
   return tool;
 }
 

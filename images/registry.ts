@@ -158,7 +158,7 @@ const isAbsent = (error: unknown): boolean => /manifest unknown|not found|name u
 
 export function refused(registry: Registry, error: unknown): EnvironmentError {
   return new EnvironmentError(
-    `The registry ${registry.prefix} did not take or give an image: ${(error as Error).message}`,
+    `Pushing to or pulling from the registry ${registry.prefix} failed: ${(error as Error).message}`,
     `Log in with \`docker login\` or \`buildah login\`; a registry without TLS needs --insecure.`,
     { cause: error },
   );

@@ -150,7 +150,10 @@ async function programIngredients(program: string, context: ImageWork): Promise<
   const entry = name === undefined ? undefined : await locateTool(context.home, name, { signal: context.signal });
   const path = entry?.programs[program];
   if (entry === undefined || path === undefined) {
-    throw new EnvironmentError(`The program ${program} is not there yet.`, "`npx orrery images build` makes it.");
+    throw new EnvironmentError(
+      `The program ${program} has not been built yet.`,
+      "Build it with `npx orrery images build`.",
+    );
   }
   if (entry.origin === "package") return [{ type: "generic", name: entry.name, version: entry.version }];
   const text = await listed("go", ["version", "-m", path], { signal: context.signal });
@@ -178,6 +181,6 @@ export function goModules(text: string): Ingredient[] {
 }
 
 async function listed(file: string, args: readonly string[], options: ExecOptions): Promise<string> {
-  const fix = "Install it: it tells what is linked into programs.";
+  const fix = "Install it: it is needed to list the dependencies linked into programs.";
   return await run(file, args, options).catch(explainMissing(`${file} is not on PATH.`, fix));
 }

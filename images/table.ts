@@ -116,7 +116,7 @@ export const images = {
     ...rustProgram("nodes/mesh", "orrery-mesh"),
   },
   "fault-agent": {
-    description: "disturbs the network links of pods: one per node, in a privileged namespace of its own",
+    description: "injects faults on the network links of pods: one per node, in a privileged namespace of its own",
     ...rustProgram("nodes/fault-agent", "orrery-fault-agent"),
     user: "0:0", // capabilities reach no other user of a container
   },
@@ -151,7 +151,7 @@ export const images = {
     ],
   },
   ptm: {
-    description: "private-transaction manager: a stand-in for Tessera and Constellation",
+    description: "private-transaction manager: a stub for Tessera and Constellation",
     ...nodeProgram("nodes/ptm"),
   },
   racecourse: {
@@ -159,7 +159,7 @@ export const images = {
     ...nodeProgram("nodes/racecourse"),
   },
   prometheus: {
-    description: "Prometheus, with the files its pages are made of",
+    description: "Prometheus, with the files of its web UI",
     upstream:
       "docker.io/prom/prometheus:v2.42.0@sha256:5689a4360cf1479bbad944b1311a90b495546c498c46f48e44fa7e5ac6412191",
     buildFile: "prometheus.Containerfile",
@@ -196,7 +196,7 @@ export const images = {
     ...toolPrograms({ jaeger: "jaeger" }),
   },
   ceramic: {
-    description: "js-ceramic, and what prepares a peer before it starts",
+    description: "js-ceramic, and the program that initializes a peer",
     buildFile: "ceramic.Containerfile",
     base: "base",
     parts: [
@@ -222,18 +222,18 @@ export const images = {
     ...toolPrograms({ "goquorum-geth": "geth", "goquorum-bootnode": "bootnode" }),
   },
   geth: {
-    description: "go-ethereum, the last that seals blocks of clique: geth and bootnode",
+    description: "go-ethereum, the last version that seals clique blocks: geth and bootnode",
     upstream: "docker.io/ethereum/client-go:alltools-v1.13.15",
     ...toolPrograms({ "geth-geth": "geth", "geth-bootnode": "bootnode" }),
   },
   "quorum-agent": {
-    description: "what starts and looks after the nodes of a quorum network, whichever image they run",
+    description: "starts and supervises the nodes of a quorum network, whichever image they run",
     buildFile: "quorum-agent.Containerfile",
     base: "base",
     parts: [{ kind: "tool", program: "orrery-quorum", to: "orrery-quorum" }],
   },
   cas: {
-    description: "anchor service of local Ceramic networks; a stand-in for ceramic-anchor-service",
+    description: "anchor service of local Ceramic networks; a stub for ceramic-anchor-service",
     ...nodeProgram("nodes/cas"),
   },
   ganache: {
@@ -255,7 +255,7 @@ export const images = {
     ...toolPrograms({ traefik: "traefik" }),
   },
   postgres: {
-    description: "PostgreSQL: index of Ceramic peers that want no file for it",
+    description: "PostgreSQL: index of Ceramic peers, as an alternative to a file",
     upstream:
       "docker.io/library/postgres:15.18-alpine@sha256:3d0f7584ed7d04e27fa050d6683a74746608faf21f202be78460d679cc56461f",
     buildFile: "postgres.Containerfile",
@@ -321,7 +321,7 @@ export function recipeOf(name: ImageName): ImageSpec {
       const fix = "Build and push it with Docker, and write its reference into the experiment: image: <reference>.";
       throw new EnvironmentError(`Only the experiment that names its folder can build ${name}.`, fix);
     }
-    return { description: `made of ${context}`, buildFile: buildFileIn(context), parts: [], context };
+    return { description: `built from ${context}`, buildFile: buildFileIn(context), parts: [], context };
   }
   if (!isPackagesImage(name)) return images[name];
   return {

@@ -53,7 +53,7 @@ export async function createCluster(context: KindContext, options: KindOptions):
   let done = 0;
   const onLine = (line: string) => context.progress.update(task, { done: ++done, detail: line.trim() });
   const detail = () => `${nodes} node${nodes === 1 ? "" : "s"}`;
-  const create = () => kind(context, args, `The kind cluster ${cluster} could not be made`, onLine);
+  const create = () => kind(context, args, `The kind cluster ${cluster} could not be created`, onLine);
   await runTask(context.progress, task, create, { detail }).catch(async (error: Error) => {
     if (alreadyExists.test(error.message)) await rm(config);
     else await cleanUp(context, cluster);
@@ -77,7 +77,9 @@ const alreadyExists = /node\(s\) already exist/;
 /** Takes away what a failed attempt has made. That it cannot is told beside the reason of the failure, not instead of it. */
 async function cleanUp(context: KindContext, cluster: string): Promise<void> {
   await deleteCluster({ ...context, signal: undefined }, cluster).catch((error: unknown) => {
-    context.progress.note(`${messageOf(error)}\n  What is left goes with \`npx orrery kind down --name ${cluster}\`.`);
+    context.progress.note(
+      `${messageOf(error)}\n  Remove what is left with \`npx orrery kind down --name ${cluster}\`.`,
+    );
   });
 }
 
@@ -94,7 +96,7 @@ export async function exportKubeconfig(context: KindContext, cluster: string): P
   const kubeconfig = kindKubeconfig(context.home, cluster);
   await mkdir(dirname(kubeconfig), { recursive: true });
   const args = ["export", "kubeconfig", "--name", cluster, "--kubeconfig", kubeconfig];
-  await kind(context, args, `The kubeconfig of the kind cluster ${cluster} cannot be had`);
+  await kind(context, args, `The kubeconfig of the kind cluster ${cluster} cannot be read`);
 }
 
 /**
@@ -147,15 +149,13 @@ function kindMessage(output: string): string {
 function explainKind(what: string, message: string): EnvironmentError {
   if (/no space left on device|already in use|already allocated/i.test(message)) return explainDocker(what, message);
   if (/could not find a log line/.test(message)) {
-    const fix = "kind gives a node half a minute. Try again when the machine is less busy, or with another node-image.";
+    const fix =
+      "kind waits 30 seconds for a node. Try again when the machine is less busy, or with another node-image.";
     return new EnvironmentError(`${what}: a node did not start in time (${message}).`, fix);
   }
   if (alreadyExists.test(message)) {
     const fix = "Remove it with `npx orrery kind down`, or name another: --target-option cluster=<name>.";
     return new EnvironmentError(`${what}: ${message}.`, fix);
   }
-  return new EnvironmentError(
-    `${what}: ${message}.`,
-    "Nothing is left of the attempt; check `docker info` and try again.",
-  );
+  return new EnvironmentError(`${what}: ${message}.`, "The attempt was cleaned up; check `docker info` and try again.");
 }

@@ -59,7 +59,7 @@ export const kindModule: TargetModule = {
       connection,
       networkPolicyEnforced: await enforcesPolicies(context.home, options.cluster),
       versions: { ...Object.fromEntries(tools), docker: docker.version, "kubernetes of kind": server },
-      afterwards: `the kind cluster ${options.cluster} goes on for a fast second run; \`npx orrery kind down\` deletes it`,
+      afterwards: `the kind cluster ${options.cluster} keeps running to speed up the next run; \`npx orrery kind down\` deletes it`,
     };
   },
   load: async (settings, names, preparing) => {
@@ -68,8 +68,8 @@ export const kindModule: TargetModule = {
     const { state } = await kindState(cluster, preparing);
     if (state !== "running") {
       throw new EnvironmentError(
-        `The kind cluster ${cluster} is ${state === "broken" ? "in a bad state" : "not there"}.`,
-        "`npx orrery up <experiment> --target kind` makes it; `npx orrery kind status` says more.",
+        `The kind cluster ${cluster} is ${state === "broken" ? "in a bad state" : "absent"}.`,
+        "`npx orrery up <experiment> --target kind` creates it; `npx orrery kind status` shows details.",
       );
     }
     const { context } = await kindContext(preparing);
@@ -105,9 +105,7 @@ async function runningCluster(
     await exportKubeconfig(context, options.cluster);
   } else {
     if (given["node-image"] === "built") {
-      context.progress?.note(
-        `kind node images are not built here any more: this one is pulled, ${options["node-image"]}`,
-      );
+      context.progress?.note(`Orrery no longer builds kind node images; pulling ${options["node-image"]}`);
     }
     await createCluster(context, options);
   }
@@ -130,7 +128,7 @@ async function requireAsked(home: OrreryHome, cluster: string, given: TargetSett
   const { "node-image": image = "auto", ...others } = given;
   const asked = choosesItself(image) ? others : given;
   const fix =
-    "Remove it with `npx orrery kind down`, or name another: --target-option cluster=<name>. To use it as it is, name it so.";
+    "Remove it with `npx orrery kind down`, or name another: --target-option cluster=<name>. To use it as it is, pass options that match it.";
   requireMadeWith(`The kind cluster ${cluster}`, made, asked, fix);
 }
 

@@ -33,7 +33,7 @@ export function explainDocker(what: string, message: string): EnvironmentError {
   if (port !== null) {
     return new EnvironmentError(
       `${what}: a port is taken${port[1] === undefined ? "" : ` (${port[1]})`}: ${message}.`,
-      "Stop what listens there, or name another: --target-option http-port=<port>, https-port=<port>.",
+      "Stop the process that listens on that port, or choose another port: --target-option http-port=<port>, https-port=<port>.",
     );
   }
   return new EnvironmentError(`${what}: ${message}.`, "Check `docker info` and `docker ps --all`.");

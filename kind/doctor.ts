@@ -13,18 +13,18 @@ export async function kindPreflight(settings: TargetSettings): Promise<readonly 
   const { cluster, nodes, "node-image": image } = kindOptionsOf(settings);
   const checks = await doctor(OrreryHome.fromEnvironment(), { target: "context", byDocker: true, tools: ["kind"] });
   if (process.platform === "linux" && nodes > 1) checks.push(await inotifyCheck()); // the usual limits are tight for several
-  const docker = await attempt("docker", "Docker Engine that answers", async () => (await dockerEngine()).version);
+  const docker = await attempt("docker", "a running Docker Engine", async () => (await dockerEngine()).version);
   if (docker.status === "fail") return [...checks, docker];
   return [
     ...checks,
     docker,
     await resourcesCheck(),
-    await attempt("kind cluster", "running, or absent: it is made then", async () => {
+    await attempt("kind cluster", "running, or absent (created on demand)", async () => {
       const found = await kindState(cluster);
       if (found.state !== "broken") return `${cluster}: ${found.state}`;
       return { found: found.detail, fix: "Remove it with `npx orrery kind down`." };
     }),
-    await attempt("node image", "an image of a node", async () => {
+    await attempt("node image", "a node image", async () => {
       return `${image.split("@")[0]}: ${(await hasImage(image)) ? "present" : "will be pulled"}`;
     }),
   ];
@@ -35,6 +35,7 @@ async function resourcesCheck(): Promise<Check> {
   // kubeadm's control plane asks for 0.85 CPU of the first node, whatever runs beside it.
   const isEnough = memory >= 4 * gib && cpus >= 3;
   const found = `${cpus} CPUs, ${(memory / gib).toFixed(1)} GiB`;
-  const fix = "Give Docker more (Docker Desktop: Settings, Resources), or use a smaller network with fewer workers.";
+  const fix =
+    "Give Docker more resources (Docker Desktop: Settings, Resources), or use a smaller network with fewer workers.";
   return advise("docker resources", isEnough, found, "3 CPUs, 4 GiB", fix);
 }

@@ -12,16 +12,16 @@ export const kindOptions = z.strictObject({
     .string()
     .regex(/^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$/, "is not a name of 1 to 40 lower-case letters, digits and hyphens")
     .default("orrery")
-    .describe("name of the cluster, orrery"),
-  nodes: numberOption(16).prefault("1").describe("number of nodes, 1; the first is the control plane"),
-  "http-port": numberOption(65_535).optional().describe("port of this machine that leads to 80 of the first node"),
-  "https-port": numberOption(65_535).optional().describe("port of this machine that leads to 443 of the first node"),
+    .describe("cluster name (default: orrery)"),
+  nodes: numberOption(16).prefault("1").describe("number of nodes (default: 1); the first is the control plane"),
+  "http-port": numberOption(65_535).optional().describe("host port mapped to port 80 of the first node"),
+  "https-port": numberOption(65_535).optional().describe("host port mapped to port 443 of the first node"),
   "node-image": z
     .string()
     .regex(/^\S+$/, "is not an image reference")
     .default("auto")
     .transform((image) => (choosesItself(image) ? kindNodeImage : image))
-    .describe("image that nodes are made from, the official one"),
+    .describe("node image (default: the official image)"),
 });
 
 export type KindOptions = z.output<typeof kindOptions>;

@@ -48,7 +48,7 @@ export const localModule: TargetModule = {
       connection: connectionOf(cluster),
       networkPolicyEnforced: true,
       versions: Object.fromEntries(tools.entries.map((entry) => [entry.name, `${entry.version} (${entry.source})`])),
-      afterwards: "the local cluster goes on for a fast second run; `npx orrery local down` stops it",
+      afterwards: "the local cluster keeps running to speed up the next run; `npx orrery local down` stops it",
     };
   },
   load: async (_settings, names, preparing) => {

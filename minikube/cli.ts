@@ -166,8 +166,8 @@ const exiting = /Exiting due to \w+: /;
 function failed(args: readonly string[], result: ExecResult): EnvironmentError {
   const [, reason] = result.stderr.split(exiting);
   return new EnvironmentError(
-    `minikube ${args.join(" ")} ended with ${result.code}: ${reason?.trim().split("\n", 1)[0] ?? tail(result)}`,
-    "`minikube logs` says more; `minikube delete` takes a damaged profile away.",
+    `minikube ${args.join(" ")} exited with ${result.code}: ${reason?.trim().split("\n", 1)[0] ?? tail(result)}`,
+    "`minikube logs` shows details; `minikube delete` removes a damaged profile.",
   );
 }
 
@@ -175,7 +175,7 @@ function parse<Schema extends z.ZodType>(schema: Schema, text: string, what: str
   const parsed = schema.safeParse(readJson(text));
   if (parsed.success) return parsed.data;
   throw new EnvironmentError(
-    `minikube ${what} answered something unknown: ${text.trim().slice(0, 200) || "nothing"}.`,
+    `minikube ${what} returned unexpected output: ${text.trim().slice(0, 200) || "nothing"}.`,
     "Use minikube v1.32 or later.",
     { cause: parsed.error },
   );

@@ -46,7 +46,7 @@ export const minikubeModule: TargetModule = {
       connection,
       networkPolicyEnforced: await enforcesPolicies(config),
       versions: { minikube: version, docker: engine.version },
-      afterwards: `minikube profile ${options.profile} goes on; \`minikube stop -p ${options.profile}\` stops it`,
+      afterwards: `minikube profile ${options.profile} keeps running; \`minikube stop -p ${options.profile}\` stops it`,
     };
   },
   load: async (settings, names, preparing) => {
@@ -80,8 +80,8 @@ async function requireRunning(profile: string, { signal }: Preparing): Promise<v
   const found = (await minikube.profiles(signal)).find((one) => one.name === profile);
   if (found?.running === true) return;
   throw new EnvironmentError(
-    `The minikube cluster ${profile} ${found === undefined ? "is not there" : "does not run"}.`,
-    "`npx orrery up <experiment> --target minikube` makes and starts it.",
+    `The minikube cluster ${profile} ${found === undefined ? "does not exist" : "is not running"}.`,
+    "`npx orrery up <experiment> --target minikube` creates and starts it.",
   );
 }
 
@@ -96,7 +96,7 @@ async function ensureCluster(
   if (existing !== undefined && !existing.valid) {
     throw new EnvironmentError(
       `The minikube profile ${profile} is damaged.`,
-      `Take it away: minikube delete -p ${profile}`,
+      `Delete it: minikube delete -p ${profile}`,
     );
   }
   if (existing !== undefined && existing.driver !== "docker") {
@@ -106,7 +106,7 @@ async function ensureCluster(
     );
   }
   if (existing !== undefined) {
-    const fix = `Take it away (minikube delete -p ${profile}), or name another: --target-option profile=<name>. To use it as it is, name it so.`;
+    const fix = `Delete it (minikube delete -p ${profile}), or name another: --target-option profile=<name>. To use it as it is, pass options that match it.`;
     requireMadeWith(`The minikube profile ${profile}`, existing.made, inMegabytes(given), fix);
   }
   if (existing?.running === true) return;
@@ -136,7 +136,7 @@ function requireRoom(options: MinikubeOptions, engine: DockerEngine): void {
 
 /** A cluster that could not be made is taken away again; one that was there before is left as it is. */
 async function startCluster(options: MinikubeOptions, isNew: boolean, preparing: Preparing): Promise<void> {
-  const task = `${isNew ? "make" : "start"} the minikube cluster ${options.profile}`;
+  const task = `${isNew ? "create" : "start"} the minikube cluster ${options.profile}`;
   const { progress, signal } = preparing;
   let done = 0;
   const onStep = (detail: string) => progress.update(task, { done: ++done, detail });
@@ -146,8 +146,8 @@ async function startCluster(options: MinikubeOptions, isNew: boolean, preparing:
     if (!(error instanceof minikube.StartFailure)) throw error;
     const more = isNew ? "minikube start --driver=docker --alsologtostderr" : "minikube logs";
     throw new EnvironmentError(
-      `minikube could not ${isNew ? "make" : "start"} the cluster ${options.profile}: ${error.message}`,
-      error.ids.map((id) => remedies[id]).find(Boolean) ?? `\`${more} -p ${options.profile}\` says more.`,
+      `minikube could not ${isNew ? "create" : "start"} the cluster ${options.profile}: ${error.message}`,
+      error.ids.map((id) => remedies[id]).find(Boolean) ?? `\`${more} -p ${options.profile}\` shows details.`,
       { cause: error },
     );
   });
@@ -161,8 +161,8 @@ async function cleanUp(profile: string, progress: Progress): Promise<void> {
 /** Remedies for the reasons of kubernetes/minikube pkg/minikube/reason. */
 const remedies: Readonly<Record<string, string>> = {
   PROVIDER_DOCKER_NOT_RUNNING: "Start Docker: systemctl start docker, or Docker Desktop.",
-  RSRC_DOCKER_STORAGE: "Free some disk: docker system prune, or give Docker Desktop a larger disk image.",
-  RSRC_INSUFFICIENT_STORAGE: "Free some disk, then run it again.",
+  RSRC_DOCKER_STORAGE: "Free some disk space: docker system prune, or give Docker Desktop a larger disk image.",
+  RSRC_INSUFFICIENT_STORAGE: "Free some disk space, then run the command again.",
   RSRC_INSUFFICIENT_CONTAINER_MEMORY: "Give Docker more memory, or ask for less: --target-option memory=<size>",
   RSRC_OVER_ALLOC_MEM: "Ask for less: --target-option memory=<size>",
   RSRC_INSUFFICIENT_SYS_MEMORY: "Close other programs, or ask for less: --target-option memory=<size>",

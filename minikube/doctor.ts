@@ -16,9 +16,9 @@ export async function minikubePreflight(settings: TargetSettings): Promise<reado
   return [
     ...machine,
     await attempt("minikube", "v1.32 or later", async () =>
-      isHere ? await minikube.version() : "not here yet: official release",
+      isHere ? await minikube.version() : "not installed yet: official release",
     ),
-    await attempt("docker", "an engine that answers, with room for the nodes", async () => {
+    await attempt("docker", "a running engine with enough free capacity for the nodes", async () => {
       const engine = await dockerEngine();
       const found = `${engine.version}, ${engine.cpus} CPUs, ${Math.floor(engine.memory / 2 ** 20)} MB`;
       const fits = megabytes(options.memory) * options.nodes <= engine.memory / 2 ** 20;
@@ -28,7 +28,7 @@ export async function minikubePreflight(settings: TargetSettings): Promise<reado
     await attempt("profile", "none, or one with the driver docker", async () => {
       const found = isHere ? (await minikube.profiles()).find((one) => one.name === profile) : undefined;
       if (found === undefined) requireOneNode(options);
-      if (found === undefined) return `${profile} would be made`;
+      if (found === undefined) return `${profile} would be created`;
       const state = `${profile}, driver ${found.driver || "unknown"}, ${found.running ? "running" : "stopped"}`;
       const good = found.valid && found.driver === "docker";
       return good ? state : { found: state, fix: "Use another profile: --target-option profile=<name>" };
@@ -40,7 +40,7 @@ export async function minikubePreflight(settings: TargetSettings): Promise<reado
 export function requireOneNode({ nodes }: Pick<MinikubeOptions, "nodes">): void {
   if (nodes === 1) return;
   throw new EnvironmentError(
-    `Members on other nodes than minikube's first could not write to their volumes; asked for are ${nodes} nodes.`,
+    `Members could not write to their volumes on any minikube node except the first, and ${nodes} nodes were requested.`,
     `Use one larger node (--target-option cpus=<number> memory=<size>), or --target kind --target-option nodes=${nodes}.`,
   );
 }

@@ -17,7 +17,7 @@ export async function loadImages(profile: string, built: readonly BuiltImage[], 
     await runTask(progress, `load image ${image.name} into minikube`, load).catch((error: unknown) => {
       throw new EnvironmentError(
         `The image ${image.reference} could not be loaded into minikube: ${messageOf(error)}`,
-        `See that its disk is not full (minikube ssh -p ${profile} -- df -h /var), then run it again.`,
+        `Check that its disk is not full (minikube ssh -p ${profile} -- df -h /var), then run the command again.`,
         { cause: error },
       );
     });
@@ -26,7 +26,7 @@ export async function loadImages(profile: string, built: readonly BuiltImage[], 
   if (lost !== undefined) {
     throw new EnvironmentError(
       `The image ${lost.reference} is not in minikube although it was loaded.`,
-      `Load it by hand and look: minikube image load ${lost.archive} -p ${profile} && minikube image ls -p ${profile}`,
+      `Load it manually and check: minikube image load ${lost.archive} -p ${profile} && minikube image ls -p ${profile}`,
     );
   }
 }

@@ -10,29 +10,33 @@ export const minikubeOptions = z.strictObject({
     .string()
     .regex(/^[a-zA-Z0-9][a-zA-Z0-9-]+$/, "is not a profile name; use letters, digits and -")
     .default("orrery")
-    .describe("profile, and so kubeconfig context, of the cluster, orrery"),
-  cpus: numberOption(999).prefault("4").describe("CPUs of a node, 4"),
+    .describe("profile name, also used as the kubeconfig context (default: orrery)"),
+  cpus: numberOption(999).prefault("4").describe("CPUs per node (default: 4)"),
   memory: z
     .string()
     .regex(size, "is not an amount of memory, e.g. 4096mb or 4g")
     .default("4096mb")
-    .describe("memory of a node, 4096mb"),
-  disk: z.string().regex(size, "is not a size of a disk, e.g. 64g").default("64g").describe("disk of a node, 64g"),
-  nodes: numberOption(99).prefault("1").describe("number of nodes, 1; a cluster is made with one"),
+    .describe("memory per node (default: 4096mb)"),
+  disk: z
+    .string()
+    .regex(size, "is not a disk size, e.g. 64g")
+    .default("64g")
+    .describe("disk size per node (default: 64g)"),
+  nodes: numberOption(99).prefault("1").describe("number of nodes (default: 1); new clusters are created with one"),
   kubernetes: z
     .string()
     .regex(/^v\d+\.\d+\.\d+$/, "is not a version, e.g. v1.34.2")
     .optional()
-    .describe("Kubernetes version, minikube's own"),
+    .describe("Kubernetes version (default: chosen by minikube)"),
   cni: z
     .enum(["auto", "bridge", "calico", "cilium", "flannel", "kindnet"], "is not one of minikube's network plugins")
     .default("auto")
-    .describe("network plugin, minikube's own; calico, cilium and kindnet enforce NetworkPolicies"),
+    .describe("network plugin (default: chosen by minikube); calico, cilium and kindnet enforce NetworkPolicies"),
   mount: z
     .string()
-    .regex(/^[^:]+:\/[^:]+$/, "is not <folder here>:<absolute folder there>")
+    .regex(/^[^:]+:\/[^:]+$/, "is not <host folder>:<absolute node folder>")
     .optional()
-    .describe("folder of this machine to mount into the nodes, /here:/there"),
+    .describe("host folder to mount into the nodes, as /host/path:/node/path"),
 });
 
 export type MinikubeOptions = z.output<typeof minikubeOptions>;

@@ -13,7 +13,7 @@ const reconfigureSchema = z
   })
   .meta({
     description:
-      "Other members, while the network serves. In the end there are as many as before the run. Only key-value stores take it.",
+      "Change the number of members while the network is serving. The run must end with as many members as it started with. Only key-value stores support this.",
   });
 
 /**
@@ -25,7 +25,7 @@ export const actionSchema = (upgrade: z.ZodType<Upgrade>) =>
   z
     .strictObject({
       at: durationSchema({ max: "24h" }).meta({
-        description: "When it begins, counted from the start of the measure phase.",
+        description: "Start time, relative to the start of the measure phase.",
         examples: ["20s"],
       }),
       reconfigure: reconfigureSchema.optional(),
@@ -35,7 +35,7 @@ export const actionSchema = (upgrade: z.ZodType<Upgrade>) =>
       error: "an action is one change: `reconfigure` or `upgrade`",
     })
     .meta({
-      description: "A planned change of the network; it is proved and judged like a fault.",
+      description: "A planned change to the network; it is verified and judged like a fault.",
       examples: [{ at: "20s", upgrade: { image: "registry.example/node:1.3" } }],
     });
 
@@ -79,7 +79,7 @@ function numberProblems({ actions, members, resizable }: Changed): Finding[] {
   if (resizable === undefined) {
     return ordered.map(({ index }) => ({
       path: `actions[${index}].reconfigure`,
-      rule: "the members of this system cannot change while it serves.",
+      rule: "this system does not support membership changes while it is serving.",
       fix: { [`actions[${index}]`]: null },
     }));
   }
@@ -89,16 +89,22 @@ function numberProblems({ actions, members, resizable }: Changed): Finding[] {
     const present = before?.replicas ?? members;
     const path = `actions[${index}].reconfigure.replicas`;
     if (replicas < least || replicas > most) {
-      return [{ path, rule: `there cannot be ${replicas} members.`, fix: { [path]: upTo(least, most) } }];
+      return [{ path, rule: `the network cannot have ${replicas} members.`, fix: { [path]: upTo(least, most) } }];
     }
     if (replicas === present) {
-      return [{ path, rule: `there are ${present} members already then.`, fix: { [`actions[${index}]`]: null } }];
+      return [
+        {
+          path,
+          rule: `the network already has ${present} members at that time.`,
+          fix: { [`actions[${index}]`]: null },
+        },
+      ];
     }
     return before !== undefined && at - before.at < changeMs
       ? [
           {
             path: `actions[${index}].at`,
-            rule: `the members are still changing then, by actions[${before.index}].`,
+            rule: `the membership change of actions[${before.index}] is still in progress at that time.`,
             fix: { [`actions[${index}].at`]: orMore(`${before.at + changeMs}ms`) },
           },
         ]
@@ -114,13 +120,13 @@ function upgradeProblems({ network, actions, ...changed }: Changed): Finding[] {
     const path = `actions[${index}].upgrade`;
     const { members: count = members } = upgrade ?? {};
     if (count > members) {
-      const rule = `${count} members cannot have another version: there are ${members}.`;
+      const rule = `cannot upgrade ${count} members: the network has ${members}.`;
       return [{ path: `${path}.members`, rule, fix: { [`${path}.members`]: upTo(1, members) } }];
     }
     const had = ordered[place - 1]?.upgrade?.members ?? members;
     const isSame = versions[place] === versions[place + 1] && count <= had;
     return isSame
-      ? [{ path, rule: "the members have this version already then.", fix: { [`actions[${index}]`]: null } }]
+      ? [{ path, rule: "the members already run this version at that time.", fix: { [`actions[${index}]`]: null } }]
       : [];
   });
 }

@@ -7,10 +7,10 @@ const users = z.int().min(1).max(10_000);
 const process = z
   .enum(["uniform", "poisson"])
   .default("uniform")
-  .meta({ description: "Spacing of operations: even, or exponential gaps drawn from the seed." });
+  .meta({ description: "Spacing of operations: even, or exponential intervals drawn from the seed." });
 const thinkTime = durationSchema({ max: "1h" })
   .prefault("0ms")
-  .meta({ description: "Pause of a user between two operations." });
+  .meta({ description: "Time that a user waits between two operations." });
 
 /** Words that objectives have for other times. */
 const reserved = ["measure", "run"];
@@ -20,8 +20,13 @@ const stageName = z
   .regex(/^[a-z][a-z0-9-]{0,39}$/, {
     error: "a name is 1 to 40 lower-case letters, digits and dashes, starting with a letter",
   })
-  .refine((name) => !reserved.includes(name), { error: `${reserved.join(" and ")} stand for other times` })
-  .meta({ description: "For objectives that judge this stage, or all stages of this name.", examples: ["rush"] });
+  .refine((name) => !reserved.includes(name), {
+    error: `${reserved.join(" and ")} are reserved for other time windows`,
+  })
+  .meta({
+    description: "Name by which objectives refer to this stage; several stages can share a name.",
+    examples: ["rush"],
+  });
 
 /** TypeScript does not follow fields that are named by a parameter. */
 interface WrittenStage {
@@ -42,10 +47,11 @@ const stagesOf = (name: "rate" | "users", level: z.ZodType<number>, example: unk
     .array(
       z.strictObject({
         name: stageName.optional(),
-        [name]: level.optional().meta({ description: "Level that is held.", examples: [example] }),
-        to: level
-          .optional()
-          .meta({ description: "Or the one that is reached evenly in this time.", examples: [example] }),
+        [name]: level.optional().meta({ description: "Constant load level for this stage.", examples: [example] }),
+        to: level.optional().meta({
+          description: "Alternatively, the level to ramp to linearly during this stage.",
+          examples: [example],
+        }),
         for: durationSchema({ min: "1s", max: "24h" }).meta({ description: "Length.", examples: ["30s"] }),
       }),
     )
@@ -73,7 +79,7 @@ const stagesOf = (name: "rate" | "users", level: z.ZodType<number>, example: unk
     })
     .meta({
       description:
-        "Levels of the load, from the start of the measure phase. The warm-up has the first one, and the last one goes on.",
+        "Load stages, from the start of the measure phase. The warm-up uses the first level, and the last level continues to the end.",
       examples: [
         [
           { [name]: example, for: "30s" },
@@ -89,14 +95,14 @@ const averageOf = (stages: readonly Segment[]): number =>
 const peaks = z
   .strictObject({
     every: durationSchema({ min: "2s", max: "24h" }).meta({
-      description: "From one peak to the next; the first comes so long after the measure phase began.",
+      description: "Interval between peaks; the first peak starts this long after the start of the measure phase.",
       examples: ["20s"],
     }),
-    rate: rate.meta({ description: "Operations offered meanwhile.", examples: ["2000/s"] }),
+    rate: rate.meta({ description: "Rate offered during a peak.", examples: ["2000/s"] }),
     for: durationSchema({ min: "100ms", max: "1h" }).meta({ description: "Length of a peak.", examples: ["2s"] }),
   })
-  .refine((written: Peaks) => written.for < written.every, { error: "a peak has to end before the next one begins" })
-  .meta({ description: "Another rate for a short time, again and again." });
+  .refine((written: Peaks) => written.for < written.every, { error: "a peak must end before the next one starts" })
+  .meta({ description: "Short, periodic bursts at a different rate." });
 
 /** The `arrival` section: a rate or a number of users, each the same all the time or changing in stages. */
 export const arrivalSchema = z
@@ -105,19 +111,22 @@ export const arrivalSchema = z
       z
         .strictObject({
           rate: rate.meta({
-            description: "Operations offered by all workers together, whatever the network does with them.",
+            description: "Total rate offered by all workers, regardless of how the network responds.",
             examples: ["500/s"],
           }),
           process,
           peaks: peaks.optional(),
         })
-        .meta({ description: "Open arrival: a schedule fixed up front, latency counted from the intended time." }),
+        .meta({
+          description:
+            "Open arrival: the schedule is fixed in advance, and latency is measured from the intended send time.",
+        }),
       z
         .strictObject({
-          users: users.meta({ description: "Operations under way at any time, over all workers.", unit: "users" }),
+          users: users.meta({ description: "Number of concurrent operations across all workers.", unit: "users" }),
           thinkTime,
         })
-        .meta({ description: "Closed arrival: each user waits for its answer before it goes on." }),
+        .meta({ description: "Closed arrival: each user waits for a response before sending the next operation." }),
       z
         .strictObject({ stages: stagesOf("rate", rate, "500/s"), process })
         .transform((written) => ({ rate: averageOf(written.stages), ...written }))
@@ -125,7 +134,7 @@ export const arrivalSchema = z
       z
         .strictObject({ stages: stagesOf("users", users, 16), thinkTime })
         .transform((written) => ({ users: highest(written.stages), ...written }))
-        .meta({ description: "Closed arrival with users that come and go." }),
+        .meta({ description: "Closed arrival with a number of users that changes over time." }),
     ],
     { error: 'arrival is open, {rate: "500/s"}, or closed, {users: 16}' },
   )

@@ -125,7 +125,8 @@ export class YamlDocument {
     this.#ownParents(path);
     const isInMap = (depth: number): boolean => isMap(this.tree.getIn(path.slice(0, depth), true));
     const isTooFar = (segment: PropertyKey): boolean => typeof segment === "number" && segment >= longestList;
-    if (path.some((segment, depth) => isTooFar(segment) && !isInMap(depth))) throw new Error("no list is that long");
+    if (path.some((segment, depth) => isTooFar(segment) && !isInMap(depth)))
+      throw new Error("the list index is too large");
     const before = this.tree.getIn(path, true);
     const value = written.contents;
     if (value !== null && !isAlias(value) && isNode(before) && !isAlias(before) && before.anchor !== undefined) {

@@ -16,12 +16,12 @@ const phasesSchema = z
   .strictObject({
     warmup: durationSchema({ max: "24h" }).prefault("5s").meta({ description: "Load that is sent but not judged." }),
     measure: durationSchema({ min: "1s", max: "24h" }).meta({
-      description: "Load that is judged; fault times count from its start.",
+      description: "Load that is judged; fault times are relative to its start.",
       examples: ["30s"],
     }),
     cooldown: durationSchema({ max: "1h" })
       .prefault("2s")
-      .meta({ description: "Longest wait for answers still due after the last operation was sent." }),
+      .meta({ description: "Maximum wait for outstanding responses after the last operation is sent." }),
   })
   .meta({ description: "Phases of a run." });
 
@@ -34,7 +34,7 @@ function operationsSchema({ operations, followUps }: Pick<AnySystem, "operations
     .refine((weights) => Object.keys(weights).length > 0, {
       error: `name at least one operation of ${operations.join(", ")}`,
     })
-    .meta({ description: "Operations, and how often each is sent in proportion to the others.", examples: [example] });
+    .meta({ description: "Operations to send, with their relative weights.", examples: [example] });
 }
 
 /** The parts of a system's definition that an experiment's schema is made of. */
@@ -55,13 +55,13 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       .regex(/^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/, {
         error: "a name is 1 to 40 lower-case letters, digits and dashes, starting with a letter",
       })
-      .meta({ description: "Name of the experiment, of its stack and its namespace.", examples: ["kv"] }),
+      .meta({ description: "Name of the experiment, also used for its stack and namespace.", examples: ["kv"] }),
     seed: z
       .int()
       .min(0)
       .max(2 ** 32 - 1)
       .default(1)
-      .meta({ description: "Root of every random choice; the same seed gives the same plan and the same load." }),
+      .meta({ description: "Seed for all random choices; the same seed gives the same plan and the same load." }),
     network,
     workload: z
       .strictObject({
@@ -76,29 +76,29 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
           .meta({ description: "Parallel driver pods that share the load.", unit: "pods" }),
         timeout: durationSchema({ min: "10ms", max: "10m" })
           .prefault("5s")
-          .meta({ description: "An operation without an answer by then has failed." }),
+          .meta({ description: "An operation fails if it gets no response within this time." }),
         parameters,
       })
-      .meta({ description: "What is sent to the network." }),
+      .meta({ description: "The load to send to the network." }),
     faults: z
       .array(faultSchema(definition.roles, definition.faults))
       .max(256)
       .default([])
-      .meta({ description: "What is done to the network during the run." }),
+      .meta({ description: "Faults to inject during the run." }),
     actions: z.array(actionSchema(upgrade)).max(64).default([]).meta({
-      description: "Changes by operators during the run, while the network serves: new versions, and other members.",
+      description: "Operator actions during the run, while the network is serving: upgrades and membership changes.",
     }),
     objectives: z
       .array(objectiveSchema(definition, recorded))
       .max(256)
       .default([])
-      .meta({ description: "What the network must achieve for the verdict to be pass." }),
+      .meta({ description: "Conditions that the run must meet to pass." }),
     observe: observeSchema,
     ttl: durationSchema({ min: "10m", max: "8760h" })
       .optional()
       .meta({
         description:
-          "Time after the last `up` or `run` from which on `orrery gc` may delete the network, whoever calls it. Without it, the network stays until it is destroyed.",
+          "Time after the last `up` or `run` after which `orrery gc`, run by any user, may delete the network. If unset, the network stays until it is destroyed.",
         examples: ["8h"],
       }),
   });

@@ -74,9 +74,9 @@ export class Language {
     const { valid, type: found, error } = expression.check();
     if (!valid) {
       const alone = Object.keys(this.braces.later ?? {}).map((name) => `{${name}}`);
-      throw new Error(`${firstLine(error)} (known here: ${[...this.names, ...alone].join(", ")})`);
+      throw new Error(`${firstLine(error)} (available here: ${[...this.names, ...alone].join(", ")})`);
     }
-    if (found !== type && found !== "dyn") throw new Error(`it gives a ${found}, not a ${type}`);
+    if (found !== type && found !== "dyn") throw new Error(`it returns a ${found}, not a ${type}`);
     return (variables) => expression(variables);
   }
 
@@ -84,7 +84,7 @@ export class Language {
     try {
       return this.#environment.parse(text);
     } catch (error) {
-      throw new Error(`it is no expression of CEL: ${firstLine(error)}`); // its cause would be told as well
+      throw new Error(`it is not a valid CEL expression: ${firstLine(error)}`); // its cause would be told as well
     }
   }
 }
@@ -224,4 +224,5 @@ function report(context: z.RefinementCtx, compile: () => unknown): void {
   }
 }
 
-const literalSample = (text: string): Sample => new Sample(text, `${yamlText(text)} where the text itself has braces`);
+const literalSample = (text: string): Sample =>
+  new Sample(text, `${yamlText(text)} if the text contains literal braces`);

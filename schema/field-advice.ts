@@ -32,13 +32,13 @@ export function fieldAdvice(
     return { rule: "it is missing.", fix: { [path]: new Sample(sample, text) } };
   }
   if (input === null) {
-    const empty = takesPlainText(nodes) ? [{ [path]: new Sample("", '"" for an empty text') }] : values;
+    const empty = takesPlainText(nodes) ? [{ [path]: new Sample("", '"" for an empty string') }] : values;
     return { rule: "it is empty.", fix: [...empty, ...leaveOut] };
   }
   const isTemplate = issue.code === "custom" && issue.params !== undefined; // which may have a shell's variables
   if (!isTemplate && typeof input === "string" && /\$(\{\w+\}|[a-z_]\w*)/i.test(input)) {
-    const rule = `${foundText(input)} has a variable in it, and nothing fills it in.`;
-    return { rule, fix: [{ [path]: sample }, `say it on the command line: --set ${path}=${yamlText(sample)}`] };
+    const rule = `${foundText(input)} contains a variable, but variables are not expanded.`;
+    return { rule, fix: [{ [path]: sample }, `set it on the command line: --set ${path}=${yamlText(sample)}`] };
   }
   if (message === "" && typeof input === "string" && isNumeric(nodes) && /^\d+(\.\d+)?$/.test(input)) {
     const rule = `${foundText(input)} is a text.`;
@@ -64,7 +64,7 @@ function ruleOf({ code, input }: Issue, nodes: Nodes): string {
   }
   return code === "invalid_type" && types.length === 1
     ? `${found} is not ${typeNames[type] ?? type}`
-    : `${found} cannot stand here`;
+    : `${found} is not allowed here`;
 }
 
 const foundText = (input: unknown): string =>

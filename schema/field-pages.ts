@@ -17,13 +17,13 @@ export function fieldPages(): ReadonlyMap<string, string> {
       `docs/fields/${name}.md`,
       `${made}
 # Fields: ${title}
-An experiment with \`system: ${name}\` has these besides [the fields that every experiment has](README.md);
-[\`examples/${name}.yaml\`](../../examples/${name}.yaml) is one. Roles of its members: ${roles.map((role) => `\`${role}\``).join(", ")}.
+An experiment with \`system: ${name}\` has these fields in addition to [the common fields](README.md);
+[\`examples/${name}.yaml\`](../../examples/${name}.yaml) is an example. Member roles: ${roles.map((role) => `\`${role}\``).join(", ")}.
 
 ${table(own.filter((row) => !isShared(row)))}
 
 ## Metrics
-Objectives name them. [Metrics](../results.md#metrics) says what each is.${isDescribed ? " Here the operations are `get`, which reads, and `put`, which writes." : ""}
+Objectives can use these metrics. See [Metrics](../results.md#metrics) for their definitions.${isDescribed ? " Here the operations are `get`, which reads, and `put`, which writes." : ""}
 
 \`\`\`
 ${metricForms(system).join("\n")}
@@ -38,8 +38,8 @@ ${metricForms(system).join("\n")}
 # Fields of every experiment
 ${systemNames()
   .map((name) => `[${name}](${name}.md)`)
-  .join(", ")} have further fields. \`[]\` stands for each entry of a list.
-Of its fields marked *one of several*, a section has one, or two that belong together, such as \`from\` and \`to\`.
+  .join(", ")} have additional fields. \`[]\` stands for each entry of a list.
+Where fields are marked *one of several*, set one of them, or a pair that belongs together, such as \`from\` and \`to\`.
 
 Quantities have units: durations \`250ms\`, \`30s\`, \`5m\`; sizes \`128B\`, \`512Mi\`, \`1Gi\`; CPU cores \`250m\`, \`2\`; rates
 \`500/s\`, \`30/m\`.
@@ -51,7 +51,7 @@ ${table(first.filter(isShared))}
   ]);
 }
 
-const made = "<!-- made by npm run generate from schema/ -->";
+const made = "<!-- generated from schema/ by npm run generate -->";
 
 const table = (rows: readonly string[]): string =>
   ["| field | value | default | meaning |", "| --- | --- | --- | --- |", ...rows].join("\n");
@@ -91,7 +91,7 @@ function fieldsOf(schema: JsonSchema, path: string, told: Map<string, string>): 
       const first = told.get(text) ?? at;
       told.set(text, first);
       const shown = kind !== undefined && isKind ? { ...alternative, ...field } : field;
-      const cells = first === at ? cellsOf(shown, need) : ` |  | as \`${first}\``;
+      const cells = first === at ? cellsOf(shown, need) : ` |  | same as \`${first}\``;
       const own = { path: at, cells, ...(isKind ? {} : { kind }), kinds };
       return first === at ? [own, ...fieldsOf(field, at, told)] : [own];
     });

@@ -47,7 +47,7 @@ export function includeFiles(document: Document, file: string, locate: (offset: 
   return isChanged;
 }
 
-const intoImage = "Put it into an image: `image: {build: ./folder}` makes one of a folder with a Dockerfile.";
+const intoImage = "Put it into an image: `image: {build: ./folder}` builds one from a folder with a Dockerfile.";
 
 function readIncluded(path: string, at: string): Buffer {
   let bytes: Buffer;
@@ -55,7 +55,7 @@ function readIncluded(path: string, at: string): Buffer {
     const found = statSync(path);
     if (found.isDirectory())
       throw refusal(at, `${path} is a folder; !file takes one file.`, `Name each file. ${intoImage}`);
-    if (!found.isFile()) throw refusal(at, `${path} is no file that can be read to its end.`, "Name a common file.");
+    if (!found.isFile()) throw refusal(at, `${path} is not a regular file.`, "Name a regular file.");
     if (found.size > mostBytes) throw tooLarge(path, found.size, at);
     bytes = readFileSync(path);
   } catch (error) {
@@ -64,14 +64,14 @@ function readIncluded(path: string, at: string): Buffer {
       ? ` It is a link to ${readlinkSync(path)}.`
       : "";
     const rule = `!file names a file that cannot be read: ${messageOf(error)}.${link}`;
-    throw refusal(at, rule, "Paths begin at the experiment's folder.");
+    throw refusal(at, rule, "Paths are relative to the experiment's folder.");
   }
   if (bytes.length <= mostBytes) return bytes;
   throw tooLarge(path, bytes.length, at);
 }
 
 const tooLarge = (path: string, bytes: number, at: string): InputError =>
-  refusal(at, `${path} has ${bytes} bytes; !file takes up to ${mostBytes}.`, intoImage);
+  refusal(at, `${path} has ${bytes} bytes; the limit for !file is ${mostBytes}.`, intoImage);
 
 /** The text of a connector's module, with all that it imports. */
 function moduleIn(path: string, bytes: Buffer, at: string): string {
@@ -79,10 +79,10 @@ function moduleIn(path: string, bytes: Buffer, at: string): string {
     const text = decodeText(bytes, path);
     const whole = standsAlone(text) ? text : bundledModule(path);
     if (whole.length <= mostOfModule) return whole;
-    throw new Error(`with all that it imports it has ${whole.length} characters, and may have ${mostOfModule}`);
+    throw new Error(`with its imports it has ${whole.length} characters, and the limit is ${mostOfModule}`);
   } catch (error) {
     if (error instanceof InputError) throw error;
-    const fix = "Mend its imports, or install the packages beside it.";
-    throw refusal(at, `drivers cannot be given ${path}: ${messageOf(error)}.`, fix);
+    const fix = "Fix its imports, or install the packages next to it.";
+    throw refusal(at, `cannot bundle ${path} for the drivers: ${messageOf(error)}.`, fix);
   }
 }

@@ -4,7 +4,7 @@ import { experimentSchemas } from "./experiment.ts";
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /** Parts of a file that are there for aliases alone. */
-const sharedParts = { "^x-": { description: "Values that aliases (*name) and merge keys (<<: *name) repeat." } };
+const sharedParts = { "^x-": { description: "Values to reuse through aliases (*name) and merge keys (<<: *name)." } };
 
 /** JSON Schema (2020-12) of the experiment file as it is written, for editors: one alternative per system. */
 export function experimentJsonSchema(): JsonSchema {

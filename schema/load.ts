@@ -132,7 +132,7 @@ export async function importModule(file: string): Promise<Readonly<Record<string
 export function notLoaded(file: string, error: unknown): InputError {
   if (error instanceof InputError) return error;
   const rule = `the module cannot be loaded: ${messageOf(error)}.`;
-  const fix = 'Write "type": "module" in the package.json beside or above it.';
+  const fix = 'Write "type": "module" in the nearest package.json.';
   const isCommon = /outside a module|token 'export'/.test(rule);
   return refusal(file, rule, isCommon ? fix : undefined);
 }
@@ -171,7 +171,7 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
   }
   const [document, second] = documents;
   if (second !== undefined) {
-    const fix = "Put each experiment into a file of its own, and run one after the other.";
+    const fix = "Put each experiment into its own file, and run them one after the other.";
     throw refusal(second.locate([]) ?? second.file, "the file has a second YAML document here.", fix);
   }
   if (String(document?.valueAt(["schema"])).startsWith("orrery/study/")) {

@@ -50,17 +50,17 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
         .string()
         .optional()
         .meta({
-          description: "What is judged.",
+          description: "Metric to judge.",
           examples: [...Object.keys(runMetricsOf(system)), `${system.operations[0]}.latency.p99`],
         }),
       promql: promqlSchema.optional().meta({
         description:
-          "Or an expression of Prometheus over the members' own metrics. It is evaluated every 5 s, and the worst value of any series counts.",
+          "Alternatively, a PromQL expression over the members' application metrics. It is evaluated every 5 s, and the worst value of any series counts.",
         examples: ["max(rate(raft_elections_total[30s]))"],
       }),
       log: logPattern.optional().meta({
         description:
-          "Or lines that members write: a regular expression in RE2 syntax. Those of the whole run are counted.",
+          "Alternatively, a regular expression (RE2 syntax) for the members' log lines. Matches are counted over the whole run.",
         examples: ["panic|data race"],
       }),
       during: z
@@ -68,7 +68,7 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
         .optional()
         .meta({
           description:
-            "The time that is judged: `measure`, which is the default; the name of a stage of the load, or `peaks`, for metrics of single operations and for `promql`; for `promql` also `run`.",
+            "Time window to judge: `measure` (the default); a load stage's name or `peaks`, for per-operation metrics and `promql`; or `run`, for `promql` only.",
           examples: ["rush"],
         }),
       min: writtenBound.optional().meta({ description: "Lowest value that passes.", examples: [0.999, "500/s"] }),
@@ -90,7 +90,7 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
       const metric = stage === undefined ? judged : inStage(judged, stage);
       const isStaged = promql !== undefined || parseMetric(metric, system) !== undefined;
       if (stage !== undefined && !isStaged && (log !== undefined || parseMetric(judged, system) !== undefined)) {
-        return refuse({ path: ["during"], message: `${judged} is of the whole run; leave it out` });
+        return refuse({ path: ["during"], message: `${judged} applies to the whole run; remove it` });
       }
       const known = promql !== undefined ? "value" : log !== undefined ? "count" : parseMetric(metric, system)?.kind;
       const kind = known ?? (recorded ? kindOfBound(min ?? max) : undefined);
@@ -100,7 +100,7 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
       if (min === undefined && max === undefined) {
         const side = kind === "ratio" || kind === "rate" ? "min" : "max";
         const value = { metric, [side]: boundSamples[kind].value };
-        return refuse({ message: "an objective without bounds judges nothing", params: { value } });
+        return refuse({ message: "an objective needs at least one bound", params: { value } });
       }
       const bounds: { min?: number; max?: number } = {};
       for (const side of ["min", "max"] as const) {
@@ -110,13 +110,13 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
         }
         const resolved = resolveBound(kind, bound);
         if (resolved === undefined) {
-          const message = `${JSON.stringify(bound)} does not bound ${metric}`;
+          const message = `${JSON.stringify(bound)} is not a valid bound for ${metric}`;
           return refuse({ path: [side], message, params: { value: boundSamples[kind] } });
         }
         bounds[side] = resolved;
       }
       if (!recorded && bounds.min !== undefined && bounds.max !== undefined && bounds.min > bounds.max) {
-        const message = "no value is at least min and at most max, which is less";
+        const message = "min is greater than max, so no value can pass";
         return refuse({ message, params: { value: { metric, min: max, max: min } } });
       }
       const source = promql !== undefined ? { promql, during } : log !== undefined ? { log } : {};

@@ -10,9 +10,9 @@ const tracesSchema = z
       .positive()
       .max(1)
       .default(0.01)
-      .meta({ description: "Share of the operations that are traced.", unit: "ratio" }),
+      .meta({ description: "Fraction of operations to trace.", unit: "ratio" }),
   })
-  .meta({ description: "Traces of sampled operations across driver and members, kept by Jaeger." });
+  .meta({ description: "Trace sampled operations across the driver and members, and store the traces in Jaeger." });
 
 /** The `observe` section: what watches a run. Everything is off unless asked for. */
 export const observeSchema = z
@@ -20,52 +20,53 @@ export const observeSchema = z
     prometheus: z
       .boolean()
       .default(false)
-      .meta({ description: "Scrape network, conductor, collector and containers with Prometheus." }),
+      .meta({ description: "Scrape the network, conductor, collector and containers with Prometheus." }),
     collector: z.boolean().optional().meta({
       description:
-        "Deploy the OpenTelemetry collector, which passes the drivers' metrics to Prometheus. By default it comes with `prometheus: true` and with expressions on these metrics. Traces and `goose` always use it.",
+        "Deploy the OpenTelemetry collector, which forwards driver metrics to Prometheus. Enabled by default with `prometheus: true` or when an expression uses these metrics. Traces and `goose` always use it.",
     }),
     charts: z
       .record(z.string().min(1).max(100), promqlSchema)
       .optional()
       .meta({
-        description: "Charts of the report by title: expressions of Prometheus, which is deployed for them.",
+        description: "Additional report charts, as PromQL expressions by title. Prometheus is deployed for them.",
         examples: [{ "Commits a second": "sum by (pod) (rate(commits_total[10s]))" }],
       }),
     logs: z
       .boolean()
       .optional()
-      .meta({ description: "Keep what members write, up to 64 MiB. Objectives on log lines do so anyway." }),
+      .meta({ description: "Store member logs, up to 64 MiB. Log objectives enable this automatically." }),
     traces: tracesSchema.optional(),
     replication: replicationSchema.optional(),
     goose: z
       .boolean()
       .default(false)
-      .meta({ description: "Drivers also send metrics under Keramik's names (`goose_*`), for its dashboards." }),
+      .meta({ description: "Also export driver metrics under Keramik's names (`goose_*`), for its dashboards." }),
     grafana: z
       .boolean()
       .default(false)
-      .meta({ description: "Show Prometheus in Grafana; only where its image can be pulled." }),
+      .meta({ description: "Deploy Grafana with the Prometheus metrics; requires a cluster that can pull its image." }),
     retention: durationSchema({ min: "10m", max: "8760h" })
       .prefault("24h")
-      .meta({ description: "How long metrics and traces are kept." }),
+      .meta({ description: "Retention period for metrics and traces." }),
     storage: sizeSchema({ min: "256Mi", max: "1Ti" }).prefault("2Gi").meta({
-      description: "Volume of Prometheus and of Jaeger each; the oldest metrics go before it is full.",
+      description:
+        "Size of the Prometheus volume and of the Jaeger volume; the oldest metrics are deleted before the volume is full.",
     }),
     ingress: z
       .string()
       .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)+$/, {
-        error: "a host name is lower-case labels joined by dots",
+        error: "a host name consists of lower-case labels separated by dots",
       })
       .max(200)
       .optional()
       .meta({
-        description: "Domain below which the pages are served where the cluster has an ingress class.",
+        description: "Base domain for the web UIs, if the cluster has an ingress class.",
         examples: ["kv.example.org"],
       }),
   })
   .prefault({})
-  .meta({ description: "What watches the run: metrics, traces and where they are shown, and how writes spread." });
+  .meta({ description: "Observability for the run: metrics, traces, their UIs, and replication tracking." });
 
 export type Observe = z.output<typeof observeSchema>;
 

@@ -118,5 +118,5 @@ export function requireShallow(text: string, file: string): void {
     else if (character === "]" || character === "}") level = Math.max(0, level - 1);
     isDeep = level > mostLevels;
   }
-  if (isDeep) throw refusal(file, `more than ${mostLevels} lists and mappings are inside each other.`);
+  if (isDeep) throw refusal(file, `lists and mappings are nested more than ${mostLevels} levels deep.`);
 }

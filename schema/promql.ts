@@ -27,12 +27,12 @@ function problemIn(expression: string): string | undefined {
   });
   if (wrongAt !== undefined) {
     const rest = expression.slice(wrongAt).trim();
-    return rest === "" ? "it ends too early" : `it cannot be read from "${rest.slice(0, 40)}" on`;
+    return rest === "" ? "it ends unexpectedly" : `syntax error at "${rest.slice(0, 40)}"`;
   }
   let outermost = tree.topNode.firstChild;
   while (outermost?.name === "ParenExpr") outermost = outermost.firstChild;
   const kind = withoutValue[outermost?.name ?? ""];
-  return kind && `it is ${kind}, which has no single value: put it into a function, such as rate(...)`;
+  return kind && `it is ${kind}, which has no single value: wrap it in a function, such as rate(...)`;
 }
 
 /** An expression in the language of Prometheus. */
@@ -41,7 +41,8 @@ export const promqlSchema = z
   .max(2_000)
   .superRefine((text, context) => {
     const problem = problemIn(text);
-    if (problem !== undefined) context.addIssue({ code: "custom", message: `no expression of Prometheus: ${problem}` });
+    if (problem !== undefined)
+      context.addIssue({ code: "custom", message: `not a valid PromQL expression: ${problem}` });
   });
 
 /** A series selector in an expression, such as `requests_total{code="500"}`. */

@@ -5,10 +5,12 @@ import { durationSchema } from "./units.ts";
 export const replicationSchema = z
   .strictObject({
     deadline: durationSchema({ min: "10ms", max: "1h" }).prefault("10s").meta({
-      description: "A write that shows at some member later than this after its acknowledgement is not replicated.",
+      description:
+        "A write counts as not replicated if it reaches any member later than this after its acknowledgement.",
     }),
   })
   .meta({
-    description: "Follow every acknowledged write to every member over the members' feeds, for time to replicate.",
+    description:
+      "Measure replication time by tracking every acknowledged write to every member through the members' feeds.",
     examples: [{ deadline: "10s" }],
   });

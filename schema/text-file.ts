@@ -33,7 +33,7 @@ async function upToMost(stream: AsyncIterable<Buffer>, name: string): Promise<Bu
   let size = 0;
   for await (const chunk of stream) {
     size += chunk.length;
-    if (size > mostBytes) throw refusal(name, `it has more than ${mostBytes / 2 ** 20} MiB.`, "Name the right file.");
+    if (size > mostBytes) throw refusal(name, `it is larger than ${mostBytes / 2 ** 20} MiB.`, "Name the right file.");
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

@@ -8,13 +8,14 @@ const common = {
     .max(9_999)
     .optional()
     .meta({
-      description: "How many members have the new version then, the last ones first; all when absent.",
+      description:
+        "Number of members that run the new version afterwards, starting with the highest ordinals. Default: all.",
       unit: "members",
       examples: [1],
     }),
   oneWay: z.boolean().default(false).meta({
     description:
-      "Earlier versions cannot use the data any more; `orrery up` refuses them from then on. The key-value store tells by itself.",
+      "Marks the data as incompatible with earlier versions, which `orrery up` then refuses. The key-value store reports this automatically.",
   }),
 };
 
@@ -34,7 +35,7 @@ export type Upgrade = ProgramChange & { readonly members?: number | undefined; r
 export const upgradeWith = <const Fields extends z.core.$ZodShape>(fields: Fields) =>
   z.strictObject({ ...fields, ...common }).meta({
     description:
-      "Another version of the members, one after the other, while the network serves. It stays after the run.",
+      "Rolling upgrade of the members while the network is serving. The new version stays deployed after the run.",
   });
 
 /** Upgrades of a system whose `network` section has an `image`. */
@@ -42,7 +43,7 @@ export const imageUpgrade = upgradeWith({
   image: z
     .string()
     .min(1)
-    .meta({ description: "Image of the next version.", examples: ["registry.example/node:1.3"] }),
+    .meta({ description: "Image of the new version.", examples: ["registry.example/node:1.3"] }),
 });
 
 /**

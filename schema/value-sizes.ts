@@ -17,8 +17,8 @@ export const valueSizeSchema = (usual: string) => {
   const size = sizeSchema({ min: "8B", max: "1Mi" });
   const range = z
     .strictObject({
-      from: size.meta({ description: "Smallest of evenly spread sizes.", examples: ["64B"] }),
-      to: size.meta({ description: "Largest of them.", examples: ["4Ki"] }),
+      from: size.meta({ description: "Lower bound of uniformly distributed sizes.", examples: ["64B"] }),
+      to: size.meta({ description: "Upper bound of the sizes.", examples: ["4Ki"] }),
     })
     .refine(({ from, to }) => from <= to, { error: "the smallest size is larger than the largest" });
   const weighted = z.strictObject({
@@ -27,7 +27,7 @@ export const valueSizeSchema = (usual: string) => {
       .number()
       .positive()
       .max(1_000_000)
-      .meta({ description: "How often it comes.", examples: [1] }),
+      .meta({ description: "Relative frequency of this size.", examples: [1] }),
   });
   return z
     .union([size, range, z.array(weighted).min(1).max(100)], {

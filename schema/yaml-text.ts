@@ -17,15 +17,23 @@ export function decodeText(bytes: Uint8Array, file: string): string {
       .replaceAll(/\r\n?/g, "\n")
       .replaceAll(/^\ufeff/gm, "");
   } catch {
-    throw refusal(file, "its characters are not in UTF-8.", "Save it again with the encoding UTF-8.");
+    throw refusal(file, "it is not encoded in UTF-8.", "Save it as UTF-8.");
   }
 }
 
 /** Characters that look right and are not YAML, in the order of how sure it is that they are the cause. */
 const causes: readonly (readonly [RegExp, string, string])[] = [
-  [/^ *\t[ \t]*\S/m, "this line is indented with a tab.", "Indent with blanks."],
-  [/^```/m, "this line belongs to the document the text was copied from.", "Delete the lines that begin with ```."],
-  [/[\u00a0\u2000-\u200b\u202f\u3000]/, "there is a special space in this line.", "Write a common blank."],
+  [/^ *\t[ \t]*\S/m, "this line is indented with a tab.", "Indent with spaces."],
+  [
+    /^```/m,
+    "this line is a leftover from the document that the text was copied from.",
+    "Delete the lines that begin with ```.",
+  ],
+  [
+    /[\u00a0\u2000-\u200b\u202f\u3000]/,
+    "this line contains a non-standard space character.",
+    "Replace it with a regular space.",
+  ],
 ];
 
 /** Keys that Kubernetes resources and experiments begin with. */
@@ -43,7 +51,7 @@ export function yamlProblems(
   }
   const joined = errors.find(({ code, pos }) => code === "DUPLICATE_KEY" && firstKey.test(text.slice(pos[0])));
   if (joined !== undefined) {
-    const rule = "a second document begins within the first.";
+    const rule = "a second document starts inside the first.";
     return [{ at: at(joined.pos[0]), path: "", rule, fix: "Put a line of --- before it." }];
   }
   // Later errors mostly follow from the first.

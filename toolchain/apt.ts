@@ -176,7 +176,7 @@ async function fetchArchives(
       const bare = company === "complete" ? ["-o", `Dir::State::status=${join(home.apt, noPackages)}`] : [];
       const install = ["-q", "-y", "--no-install-recommends", "--download-only", ...bare, "install", ...names];
       const { code, stderr } = await exec("apt-get", ["-c", config, ...install], options);
-      if (code !== 0 && hasPlan) throw new Error(`apt-get ended with ${code}: ${stderr.trim()}`);
+      if (code !== 0 && hasPlan) throw new Error(`apt-get exited with ${code}: ${stderr.trim()}`);
     }
     // Packages that conflict with installed ones, or are installed already, are fetched without what they need.
     const present = (await readdir(archives)).map(packageOf);

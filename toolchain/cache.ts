@@ -69,7 +69,7 @@ export async function seal(folder: string, content: Omit<Manifest, "files">): Pr
     if (!entry.isFile() || entry.name === manifestFile) continue;
     const path = join(entry.parentPath, entry.name);
     const stamp = await stampOf(path);
-    if (stamp === undefined) throw new Error(`${path} vanished while it was put into the cache`);
+    if (stamp === undefined) throw new Error(`${path} disappeared while it was being added to the cache`);
     files[relative(folder, path)] = { sha256: await sha256Of(path), stamp };
   }
   const manifest = { ...content, files };
@@ -108,7 +108,7 @@ async function requireVersion(
   const output = `${result.stdout}\n${result.stderr}`;
   if (probe.pattern.exec(output)?.[1] === version) return;
   throw new EnvironmentError(
-    `The ${name} that was made does not answer as version ${version} but: ${output.trim().slice(0, 500)}`,
+    `The newly installed ${name} does not report version ${version}; its output was: ${output.trim().slice(0, 500)}`,
     "Check that this machine can execute programs of its architecture from the cache folder (noexec mount, foreign architecture).",
   );
 }

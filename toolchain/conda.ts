@@ -38,7 +38,7 @@ export async function makeFromConda(
   const { version = "", packages = {} } = spec.condaForge ?? {};
   const client = await condaClient(platform, environment);
   if (client === undefined) {
-    throw new ReleaseUnavailable(offline() ?? `it takes Linux on x64, and one of ${clients.join(", ")} on PATH`);
+    throw new ReleaseUnavailable(offline() ?? `it needs Linux on x64, and one of ${clients.join(", ")} on PATH`);
   }
   const work = join(home.downloads, `${name}-conda`);
   await rm(work, { recursive: true, force: true });
@@ -51,7 +51,7 @@ export async function makeFromConda(
   const wanted = Object.keys(packages).map((id) => id.replace(/-([^-]+)-([^-]+)$/, "=$1=$2"));
   const fetch = () =>
     run(client, ["install", ...options, "--prefix", join(work, "environment"), ...wanted], { env, signal });
-  await runTask(progress, `packages of conda-forge for ${name}`, fetch).catch((error: Error) => {
+  await runTask(progress, `conda-forge packages for ${name}`, fetch).catch((error: Error) => {
     signal?.throwIfAborted();
     throw new ReleaseUnavailable(error.message, { cause: error });
   });

@@ -70,13 +70,13 @@ export async function ensureImage(
 export function engineProblem(message: string): EnvironmentError {
   if (/permission denied/i.test(message)) {
     return new EnvironmentError(
-      `Docker refuses this user: ${message}.`,
+      `Docker denies access to this user: ${message}.`,
       "Add the user to the group docker (usermod -aG docker <user>, then log in again), or run as root.",
     );
   }
   return new EnvironmentError(
-    `Docker does not answer: ${message || "docker info says nothing"}.`,
-    "Start Docker (systemctl start docker, or Docker Desktop) and see that `docker info` answers.",
+    `Docker is not responding: ${message || "docker info printed nothing"}.`,
+    "Start Docker (systemctl start docker, or Docker Desktop) and check that `docker info` succeeds.",
   );
 }
 

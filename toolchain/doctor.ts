@@ -67,7 +67,7 @@ async function machineChecks(home: OrreryHome): Promise<Check[]> {
   const gib = (bytes: number) => `${(bytes / 1024 ** 3).toFixed(1)} GiB`;
   const { node } = process.versions;
   const [free, memory, cores] = [await freeBytes(home.cache), totalmem(), availableParallelism()];
-  const forNode = "Run npm ci: it brings a Node.js of its own for the npm scripts.";
+  const forNode = "Run npm ci: it installs a separate Node.js for the npm scripts.";
   const forDisk = "Free some space, or set ORRERY_HOME to a folder on another disk.";
   const forMemory = "Expect nodes to be killed for lack of memory; use a smaller network or another machine.";
   const forCpu = "Expect invalid runs: the drivers will compete with the network.";
@@ -100,7 +100,7 @@ async function kernelChecks(): Promise<Check[]> {
 async function userNamespaceCheck(): Promise<Check[]> {
   if (process.platform !== "linux" || process.getuid?.() === 0) return [];
   const refusal = await userNamespaceRefusal();
-  const found = refusal ?? "can be made";
+  const found = refusal ?? "can be created";
   return [advise("user namespaces", refusal === undefined, found, "to build images as this user", userNamespaceFix)];
 }
 
@@ -114,9 +114,9 @@ async function namespaceChecks(): Promise<Check[]> {
   const veth = await attempt("unshare", ["--net", ...add]);
   const forVeth = `Load the module (modprobe veth), or run ${outside}`;
   return [
-    check("namespaces", made === "", made || "can be made", "mount, net, pid, uts, ipc", `Run ${outside}`),
+    check("namespaces", made === "", made || "can be created", "mount, net, pid, uts, ipc", `Run ${outside}`),
     ip === ""
-      ? check("veth", veth === "", veth || "can be made", "virtual Ethernet pairs", forVeth)
+      ? check("veth", veth === "", veth || "can be created", "virtual Ethernet pairs", forVeth)
       : check("ip", false, ip, "to connect the cluster", forIp),
   ];
 }
@@ -159,7 +159,7 @@ async function compilerChecks(go: Found, environment: NodeJS.ProcessEnv, local: 
     found.programs === undefined
       ? advise(name, false, found.reason, needed, fix)
       : advise(name, true, found.version, needed, fix);
-  const goCheck = compiler("go", go, `${oldestGo} or later, to build what has no release`, forGo);
+  const goCheck = compiler("go", go, `${oldestGo} or later, to build tools that have no binary release`, forGo);
   if (!local) return [goCheck];
   const { env, ...user } = await rustUser(environment);
   const ofCargo = { command: ["cargo", "--version"], pattern: /cargo (\d+\.\d+\.\d+)/, min: rustVersion } as const;
@@ -202,7 +202,7 @@ function planned(
   if (spec.condaForge !== undefined && conda) ways.push("conda-forge");
   if (spec.build !== undefined && go.programs !== undefined) ways.push("Go build");
   if (spec.packages !== undefined && apt) ways.push(`package ${spec.packages.debian}, unpacked`);
-  const found = ways.length === 0 ? "missing" : `not here yet: ${ways.join(", else ")}`;
+  const found = ways.length === 0 ? "missing" : `not installed yet: ${ways.join(", else ")}`;
   const install = spec.neverFromPath === true ? withoutAptFix : `Install it: ${installHint(spec.packages)}`;
   const fix = spec.build === undefined ? install : forGo;
   return check(name, ways.length > 0, found, neededVersion(spec), fix);
@@ -227,7 +227,7 @@ const neededVersion = ({ probe, version }: ToolSpec): string =>
 async function attempt(file: string, args: readonly string[]): Promise<string> {
   try {
     const result = await exec(file, args, { timeoutMs: 5000 });
-    return result.code === 0 ? "" : result.stderr.trim() || `${file} ended with ${result.code}`;
+    return result.code === 0 ? "" : result.stderr.trim() || `${file} exited with ${result.code}`;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return `${file} is not on PATH`;
     throw error;

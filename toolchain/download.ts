@@ -53,8 +53,8 @@ export async function requireDigest(path: string, sha256: string, name: string =
   if (found === sha256) return;
   await rm(path);
   throw new EnvironmentError(
-    `${name} has SHA-256 ${found}, expected was ${sha256}; the file was removed.`,
-    "Try again. If it stays so, something between here and the server changes files: set ORRERY_OFFLINE=1 to build from source.",
+    `${name} has SHA-256 ${found}, expected ${sha256}; the file was removed.`,
+    "Try again. If the error persists, something between this machine and the server is modifying files: set ORRERY_OFFLINE=1 to build from source.",
   );
 }
 
@@ -107,7 +107,7 @@ async function copyBody(
   const eta = startEta(offset);
   let done = offset;
   let reported = 0;
-  if (response.body === null) throw new NetworkError(`${request.url} answers without a body`);
+  if (response.body === null) throw new NetworkError(`${request.url} returned no body`);
   try {
     for await (const chunk of response.body) {
       await file.writeFile(chunk);
@@ -119,9 +119,12 @@ async function copyBody(
     }
   } catch (error) {
     request.signal?.throwIfAborted();
-    throw new NetworkError(`${request.url} broke off after ${done} bytes: ${(error as Error).message}`, {
-      cause: error,
-    });
+    throw new NetworkError(
+      `the download of ${request.url} was interrupted after ${done} bytes: ${(error as Error).message}`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 

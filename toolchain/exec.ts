@@ -105,7 +105,7 @@ export const explainMissing =
 /** The last lines a program printed, for an error; of its standard error unless that is silent. */
 export function tail(result: ExecResult, lines = 4): string {
   const text = result.stderr.trim() === "" ? result.stdout : result.stderr;
-  return text.trim().split("\n").slice(-lines).join("\n") || `it ended with ${result.code} and said nothing`;
+  return text.trim().split("\n").slice(-lines).join("\n") || `it exited with ${result.code} and no output`;
 }
 
 /** Parses the output of a program; undefined when it is no JSON, such as an error in plain text. */

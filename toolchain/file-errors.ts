@@ -5,19 +5,19 @@ import { exists } from "./files.ts";
 
 /** What the codes of the system mean, and the remedies. */
 const reasons: Readonly<Record<string, readonly [reason: string, fix: string]>> = {
-  EACCES: ["this user may not do that", "Give this user the right, or name another folder."],
-  EPERM: ["the system does not permit it", "Change its permissions, or name another folder."],
-  EROFS: ["the file system is read-only", "Name a folder that can be written, or work in a copy."],
+  EACCES: ["permission denied", "Give this user permission, or name another folder."],
+  EPERM: ["the operation is not permitted", "Change its permissions, or name another folder."],
+  EROFS: ["the file system is read-only", "Name a writable folder, or work in a copy."],
   ENOSPC: ["the disk is full", "Free some space, or name a folder on another disk."],
-  EDQUOT: ["the disk quota is used up", "Free some space, or name a folder on another disk."],
-  EISDIR: ["a folder is in the place of the file", "Move that folder away, or name another file."],
-  ENOTDIR: ["a file is in the place of a folder", "Move that file away, or name another folder."],
-  EEXIST: ["a file is in the place of a folder", "Move that file away, or name another folder."],
+  EDQUOT: ["the disk quota is exceeded", "Free some space, or name a folder on another disk."],
+  EISDIR: ["expected a file but found a folder", "Move that folder away, or name another file."],
+  ENOTDIR: ["expected a folder but found a file", "Move that file away, or name another folder."],
+  EEXIST: ["expected a folder but found a file", "Move that file away, or name another folder."],
 };
 
 const actions: Readonly<Record<string, string>> = {
-  mkdir: "made",
-  mkdtemp: "made",
+  mkdir: "created",
+  mkdtemp: "created",
   open: "opened",
   read: "read",
   scandir: "read",

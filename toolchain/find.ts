@@ -33,9 +33,9 @@ export async function findOnPath(
     }
     const result = await exec(program, args, { ...options, env: environment, timeoutMs: 10_000 });
     const version = probe.pattern.exec(`${result.stdout}\n${result.stderr}`)?.[1];
-    if (version === undefined) reasons.push(`${program} does not tell its version${said(result.stderr)}`);
+    if (version === undefined) reasons.push(`${program} does not report its version${said(result.stderr)}`);
     else if (!isAccepted(version, probe)) {
-      reasons.push(`${program} is version ${version}, needed is ${describeRange(probe)}`);
+      reasons.push(`${program} is version ${version}, but ${describeRange(probe)} is required`);
     } else {
       return { programs: Object.fromEntries(spec.programs.map((one) => [one, join(folder, one)])), version };
     }
@@ -54,7 +54,7 @@ export async function findProgram(
 
 const said = (stderr: string) => {
   const [first] = stderr.trim().split("\n");
-  return first ? `, but says: ${first}` : "";
+  return first ? `; its output was: ${first}` : "";
 };
 
 /** The folders a tool is looked for in. */

@@ -187,7 +187,7 @@ async function requireCompilers(context: ToolContext, name: string, spec: ToolSp
     const environment = goEnvironment(context.home, context.environment);
     const found = await findProgram(probe, environment, { signal: context.signal });
     if (found.programs !== undefined) return;
-    const why = `${name} cannot be had: ${tried.join("; ")}; and it cannot be built, because ${found.reason}.`;
+    const why = `${name} is unavailable: ${tried.join("; ")}; and it cannot be built, because ${found.reason}.`;
     throw new EnvironmentError(why, fix);
   };
   await require(goProbe, `Install Go ${oldestGo} or later (https://go.dev/dl, or the package golang-go where it is new enough) and put it on PATH.`);
@@ -207,8 +207,8 @@ function failBuild({ signal }: ToolContext, build: GoBuild, error: Error): never
   throw new EnvironmentError(
     `${build.output} cannot be built: ${error.message}`,
     offline
-      ? "Check that the Go module proxy can be reached (go env GOPROXY), then try again: what has come is kept."
-      : "Check the messages above; what has been compiled is kept for the next attempt.",
+      ? "Check that the Go module proxy can be reached (go env GOPROXY), then try again: downloaded modules are kept."
+      : "Check the messages above; compiled packages are kept for the next attempt.",
     { cause: error },
   );
 }

@@ -90,7 +90,7 @@ export class OrreryHome extends HomeFolders {
     if (await holdsText(this.passphrase)) return this.passphrase;
     throw new EnvironmentError(
       `The passphrase file ${this.passphrase} is empty, so the stacks of this home cannot be read.`,
-      "Restore it from a copy, or remove it together with the state folder beside it to start afresh.",
+      "Restore it from a backup, or remove it and the state folder next to it to start from scratch.",
     );
   }
 }
@@ -130,7 +130,7 @@ async function makeWritable(folder: string, variable: string): Promise<void> {
   } catch (error) {
     throw new EnvironmentError(
       `The folder ${folder} cannot be written: ${(error as Error).message}.`,
-      `Give this user the right to write it, or set ${variable} to a folder that can be written.`,
+      `Give this user write permission, or set ${variable} to a writable folder.`,
       { cause: error },
     );
   }

@@ -31,7 +31,7 @@ export async function makeFromPackages(
   folder: string,
 ): Promise<Manifest> {
   const set = spec.packages;
-  if (set === undefined) throw new Error(`${name} is in no package of a distribution`);
+  if (set === undefined) throw new Error(`no distribution package provides ${name}`);
   if (!(await hasApt())) throw spec.neverFromPath === true ? withoutDebian(name) : withoutApt(name, set);
   const unpack = async (archives: readonly string[]) => {
     await freshFolder(folder);
@@ -168,7 +168,7 @@ async function linkPrograms(
     else if (path !== undefined) await symlink(join("../root", path), join(bin, program));
     else {
       throw new EnvironmentError(
-        `The package ${spec.packages?.debian} of this distribution does not hold the program ${program}.`,
+        `The package ${spec.packages?.debian} of this distribution does not contain the program ${program}.`,
         `Install a ${name} that has it and put it on PATH.`,
       );
     }
@@ -200,8 +200,8 @@ async function requireRuns(tool: string, path: string, spec: ToolSpec): Promise<
     if (!isProbed || spec.probe?.pattern.test(output) === true) return;
   }
   throw new EnvironmentError(
-    `${basename(path)} of the distribution's packages does not run here: ${output.trim() || `it ended with ${result.code}`}`,
-    `Install ${tool} in the way this system wants it and put it on PATH: ${installHint(spec.packages)}`,
+    `${basename(path)} from the distribution's packages does not run on this machine: ${output.trim() || `it exited with ${result.code}`}`,
+    `Install ${tool} with this system's package manager and put it on PATH: ${installHint(spec.packages)}`,
   );
 }
 
@@ -231,7 +231,7 @@ export const withoutAptFix =
 
 function withoutDebian(what: string): EnvironmentError {
   return new EnvironmentError(
-    `${what} cannot be made: that takes packages of Debian or Ubuntu, and this system has no apt-get and dpkg-deb.`,
+    `${what} cannot be built: it needs Debian or Ubuntu packages, and this system has no apt-get and dpkg-deb.`,
     withoutAptFix,
   );
 }

@@ -46,7 +46,7 @@ export async function makeFromRelease(
   } catch (error) {
     if (!(error instanceof NetworkError)) throw error;
     // The host has answered before, so this is news for the user, who may be able to change it.
-    context.progress.note(`the release of ${name} cannot be had: ${error.message}`);
+    context.progress.note(`the release of ${name} is unavailable: ${error.message}`);
     throw new ReleaseUnavailable(error.message, { cause: error });
   }
 }
@@ -95,7 +95,7 @@ async function fetchDigest(context: ToolContext, file: ReleaseFile, url: string)
   const text = await response.text();
   if (response.status !== 200) throw new NetworkError(refusal(address, response));
   const digest = publishedDigest(text, basename(new URL(url).pathname));
-  if (digest === undefined) throw new NetworkError(`${address} holds no SHA-256 of ${basename(url)}`);
+  if (digest === undefined) throw new NetworkError(`${address} contains no SHA-256 for ${basename(url)}`);
   return digest;
 }
 
@@ -108,7 +108,7 @@ export function headersFor(address: string, { GITHUB_TOKEN }: NodeJS.ProcessEnv 
 
 function refusal(address: string, { status, statusText, headers }: Response): string {
   const isLimited = headers.get("x-ratelimit-remaining") === "0";
-  const remedy = isLimited ? "; GitHub answers more questions an hour when GITHUB_TOKEN is set" : "";
+  const remedy = isLimited ? "; set GITHUB_TOKEN to raise GitHub's rate limit" : "";
   return `${address} answers ${status} ${statusText}${remedy}`;
 }
 

@@ -208,7 +208,7 @@ async function find(context: Context, name: string, spec: ToolSpec): Promise<Too
 
 async function make(context: Context, name: string, spec: ToolSpec): Promise<ToolEntry> {
   const lock = join(context.home.locks, name);
-  const onWait = (holder: string) => context.progress.note(`${name}: waiting for ${holder}, which is making it`);
+  const onWait = (holder: string) => context.progress.note(`${name}: waiting for ${holder}, which is installing it`);
   return await withLock(
     lock,
     async () => {
@@ -243,7 +243,7 @@ async function makeLocked(context: Context, name: string, spec: ToolSpec): Promi
     }
   }
   throw new EnvironmentError(
-    `${name} cannot be had: ${tried.join("; ")}.`,
+    `${name} is unavailable: ${tried.join("; ")}.`,
     `Install it: ${installHint(spec.packages)}`,
   );
 }
@@ -260,7 +260,7 @@ async function fromCache(
     if (result.state === "intact") return entryOf(name, folder, result.manifest, "cache");
     // The folder is emptied under the tool's lock, when it is made again.
     if (result.state === "corrupt" && options.isQuiet !== true)
-      context.progress.note(`${name} in the cache is corrupt and is made again: ${result.reason}`);
+      context.progress.note(`${name} in the cache is corrupt and will be reinstalled: ${result.reason}`);
   }
   return undefined;
 }
@@ -295,7 +295,7 @@ export async function pruneWhenComplete(
     if ((await locateTool(home, name, options)) === undefined) return;
   }
   const isRemoved = await pruneBuildCache(home, options.environment);
-  if (isRemoved) options.progress?.note("all tools are built; what Go had compiled for them is removed");
+  if (isRemoved) options.progress?.note("all tools are built; their Go build cache has been removed");
 }
 
 function requirePlatform(context: Context, name: string, spec: ToolSpec): void {
@@ -308,7 +308,8 @@ function requirePlatform(context: Context, name: string, spec: ToolSpec): void {
 
 function specOf(context: Context, name: string): ToolSpec {
   const spec = context.table[name];
-  if (spec === undefined) throw new Error(`${name} is no tool; there are ${Object.keys(context.table).join(", ")}`);
+  if (spec === undefined)
+    throw new Error(`${name} is not a known tool; known tools: ${Object.keys(context.table).join(", ")}`);
   return spec;
 }
 

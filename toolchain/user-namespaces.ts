@@ -16,7 +16,7 @@ export async function userNamespaceRefusal(): Promise<string | undefined> {
   const useRights = ["unshare", "--mount", "true"];
   const tried = exec("unshare", ["--user", "--map-root-user", ...useRights]);
   return await tried.then(
-    ({ code, stderr }) => (code === 0 ? undefined : stderr.trim() || `unshare ended with ${code}`),
+    ({ code, stderr }) => (code === 0 ? undefined : stderr.trim() || `unshare exited with ${code}`),
     messageOf, // it is not there
   );
 }

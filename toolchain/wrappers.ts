@@ -74,7 +74,7 @@ export async function aliasesFor(options: {
     reasons.push(`${variant}: ${tried.stderr.trim()}`);
   }
   throw new EnvironmentError(
-    `This kernel supports neither variant of iptables in a network namespace of its own (${reasons.join("; ")}).`,
+    `This kernel supports neither variant of iptables in a separate network namespace (${reasons.join("; ")}).`,
     "Load the modules nf_tables, nft_compat, xt_statistic, xt_conntrack, xt_mark and xt_MASQUERADE, or use another kernel.",
   );
 }
@@ -87,7 +87,7 @@ async function libraryEnvironment(target: string, libraries: readonly string[]):
   if (still.length === 0) return environment;
   throw new EnvironmentError(
     `${target} needs the libraries ${still.join(", ")}, which neither this system nor the unpacked packages have.`,
-    "Install the packages that hold them, or install the program itself and put it on PATH.",
+    "Install the packages that provide them, or install the program itself and put it on PATH.",
   );
 }
 

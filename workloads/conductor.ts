@@ -53,12 +53,12 @@ async function main(): Promise<void> {
   await runs.resume();
   const app = createServer({ runs, members, runKey, kubernetes, now, joinPollMs: 20_000 });
   const server = serve({ fetch: app.fetch, port: environment.ORRERY_HTTP_PORT }, ({ port }) =>
-    log("info", "the conductor serves", { port, namespace }),
+    log("info", "the conductor is listening", { port, namespace }),
   );
   // Everything that matters is on the volume at any moment, so there is nothing to finish.
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.once(signal, () => {
-      log("info", "the conductor stops", { signal });
+      log("info", "the conductor is stopping", { signal });
       server.close();
       process.exit(exitCodes.pass);
     });

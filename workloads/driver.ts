@@ -22,7 +22,7 @@ async function readTask(): Promise<WorkerTask> {
   const token = (await readFile(environment.ORRERY_RUN_TOKEN_FILE, "utf8")).trim();
   const worker = environment.JOB_COMPLETION_INDEX;
   if (worker >= spec.workers) {
-    throw new RangeError(`JOB_COMPLETION_INDEX is ${worker}, but the run has ${spec.workers} workers, from 0`);
+    throw new RangeError(`JOB_COMPLETION_INDEX is ${worker}, but the run has ${spec.workers} workers, numbered from 0`);
   }
   const { POD_NAME: pod, NODE_NAME: node, ORRERY_CREDENTIALS: credentials } = environment;
   return { spec, worker, token, pod, node, credentials, specFolder: dirname(environment.ORRERY_RUN_SPEC) };

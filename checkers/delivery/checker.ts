@@ -54,7 +54,7 @@ export const delivery: BuiltInChecker = {
     const drop = { [place]: null };
     const [intervalMs, measureMs] = [intervalOf(experiment), experiment.workload.phases.measure];
     if (subject === "write_gap" && intervalMs >= measureMs) {
-      const rule = `each peer writes once in ${intervalMs} ms, so none writes twice in a measure phase of ${measureMs} ms.`;
+      const rule = `each peer writes every ${intervalMs} ms, so no peer writes twice in a measure phase of ${measureMs} ms.`;
       return { rule, fix: [{ "workload.parameters.interval": `${Math.floor(measureMs / 10)}ms` }, drop] };
     }
     const rule = scopes.length === 0 ? undefined : pairProblem(system.members(experiment.network), scopes);
@@ -67,7 +67,7 @@ const intervalOf = ({ workload: { parameters } }: Experiment): number =>
   "interval" in parameters ? parameters.interval : 0;
 
 function pairProblem(peers: number, [writer, reader]: readonly string[]): string | undefined {
-  if (peers > mostPairedPeers) return `${peers} peers are not measured in pairs; up to ${mostPairedPeers} are.`;
+  if (peers > mostPairedPeers) return `pairwise metrics are not available for ${peers} peers; the limit is ${mostPairedPeers}.`;
   if (reader === undefined || reader === writer) return "it is measured from one peer to another, as in 0.1.";
   const missing = [writer, reader].find((ordinal) => Number(ordinal) >= peers);
   return missing === undefined ? undefined : `there is no peer ${missing} among ${peers}.`;

@@ -147,7 +147,7 @@ export class ReplicationWatch {
       }
       watch.ended(why);
       if (why !== told) {
-        log("warn", "a feed broke off", { member: watch.endpoint.ordinal, why });
+        log("warn", "a feed was interrupted", { member: watch.endpoint.ordinal, why });
         told = why;
       }
       await sleepUntil(this.#clock, this.#clock.nowUs() + pauseUs, signal);

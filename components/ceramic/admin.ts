@@ -20,7 +20,7 @@ export function adminOf({ name, args, parent }: Scope) {
       : k8s.core.v1.Secret.get(`${name}-private-key`, privateKeySecret, { parent }).data.apply((data) => {
           const written = seedIn(data);
           if (written !== undefined) return written;
-          const rule = "the first key of that Secret does not hold 32 bytes in hex.";
+          const rule = "the first key of that Secret does not contain 32 bytes in hex.";
           throw new ConfigError(
             name,
             "network.privateKeySecret",

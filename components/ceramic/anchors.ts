@@ -50,7 +50,7 @@ export function createAnchors(scope: Scope): pulumi.Resource[] {
   const { network } = experiment;
   if (!hasOwnAnchors(network)) return [];
   const upstream = usesAnchorService(network, target.pullsImages);
-  if (!upstream) pulumi.log.warn("Anchors are made by nodes/cas, a stand-in for ceramic-anchor-service.", parent);
+  if (!upstream) pulumi.log.warn("Anchors are created by nodes/cas, a stub for ceramic-anchor-service.", parent);
   const { cas, casPort, chain, chainPort } = anchorService;
   const key = pulumi.secret(args.rootSecret.apply((root) => groupKey(root, "ceramic", "wallet")));
   const wallet = peers.secret("wallet", "ganache-wallet", {

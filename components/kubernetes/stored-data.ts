@@ -104,7 +104,7 @@ export function changesOf(known: DataRecord, wanted: StoredData): DataChange[] {
   const fields = compareData(known, recordOf(wanted));
   if (newer === undefined) return fields;
   const [before, after] = [newer, version].map((text) => yamlText(JSON.parse(text).image ?? "the usual image"));
-  const reason = `the data on the volumes was changed by ${before} in a run, and ${after} cannot use it any more.`;
+  const reason = `${before} changed the data on the volumes during a run, and ${after} can no longer use it.`;
   return [...fields, { field: "network.image", before: before ?? "", after: after ?? "", outcome: "lost", reason }];
 }
 
@@ -130,7 +130,7 @@ function resized(field: string, before: string, after: string): DataChange[] {
 function remade(field: string, before: string, after: string): DataChange[] {
   const [old, now] = [before.split(" "), after.split(" ")];
   const isReplaced = old.some((word) => !now.includes(word)) && now.some((word) => !old.includes(word));
-  const reason = `the data on the volumes was made with ${before} and cannot be used with ${after}.`;
+  const reason = `the data on the volumes was created with ${before} and cannot be used with ${after}.`;
   return isReplaced ? [{ field, before, after, outcome: "lost", reason }] : [];
 }
 

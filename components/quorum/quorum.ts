@@ -110,7 +110,7 @@ export class QuorumNetwork extends pulumi.ComponentResource {
 /** The experiment's author should know what carries the private transactions; results say it as well. */
 function warnOfStandIn({ args, network, tessera, parent }: Scope): void {
   if (network.privacy !== "tessera" || tessera) return;
-  const reason = "private transactions go through nodes/ptm, a stand-in with Tessera's interface";
+  const reason = "private transactions go through nodes/ptm, a stub with Tessera's interface";
   pulumi.log.warn(`${reason}: target ${args.target.name} has no image of Tessera.`, parent);
 }
 
@@ -121,8 +121,14 @@ function requireAddresses(name: string, { experiment: { network }, target }: Net
   services.addSubnet(range, Number(bits), range.includes(":") ? "ipv6" : "ipv4");
   for (const [key, address] of Object.entries(network.addresses)) {
     if (address === undefined || services.check(address)) continue;
-    const rule = `Services of this cluster have addresses of ${target.serviceCidr}.`;
-    throw new ConfigError(name, `network.addresses.${key}`, address, rule, "Choose one of these, or leave it out.");
+    const rule = `Services of this cluster have addresses in ${target.serviceCidr}.`;
+    throw new ConfigError(
+      name,
+      `network.addresses.${key}`,
+      address,
+      rule,
+      "Choose an address in this range, or remove the field.",
+    );
   }
 }
 

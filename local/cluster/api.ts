@@ -78,7 +78,7 @@ export class ClusterApi {
         },
       );
       sent.once("error", (cause) =>
-        reject(new Error(`${method} ${path}: the API server gave no answer: ${messageOf(cause)}`, { cause })),
+        reject(new Error(`${method} ${path}: the API server did not respond: ${messageOf(cause)}`, { cause })),
       );
       sent.end(body === undefined ? undefined : JSON.stringify(body));
     });

@@ -47,7 +47,7 @@ export async function cgroupLayout(): Promise<CgroupLayout> {
   const layout = parseCgroupLayout(await readFile("/proc/self/mountinfo", "utf8"));
   if (layout !== undefined) return layout;
   throw new EnvironmentError(
-    "No control groups are mounted on this machine, so pods cannot be given their share of it.",
+    "No control groups are mounted on this machine, so resources cannot be allocated to pods.",
     "Mount them (`mount -t cgroup2 none /sys/fs/cgroup`), or run on a machine that has them.",
   );
 }

@@ -62,7 +62,7 @@ export async function importArchives(
     }
     if (!(await listImages(client)).has(image.reference)) {
       throw new EnvironmentError(
-        `The archive ${image.archive} does not hold the image ${image.reference}.`,
+        `The archive ${image.archive} does not contain the image ${image.reference}.`,
         "Remove the archive, so that the image is built again.",
       );
     }
@@ -75,7 +75,7 @@ export async function importArchives(
 function notLoaded({ reference, archive }: ImageArchive, error: Error): EnvironmentError {
   const why = error.message.trim().split("\n").at(-1) ?? "";
   const fix = /no space left on device/i.test(why)
-    ? "Free some space, or have the cluster on another disk: `npx orrery local reset`, then set ORRERY_HOME."
+    ? "Free some space, or move the cluster to another disk: `npx orrery local reset`, then set ORRERY_HOME."
     : `Remove the archive, so that the image is built again: rm ${archive}`;
   return new EnvironmentError(
     `The image ${reference} (${archive}) could not be loaded into the local cluster: ${why}.`,

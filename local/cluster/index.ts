@@ -77,7 +77,7 @@ async function up(
   const { signal } = options;
   const state = await readState(paths);
   if (await isOutdated(paths)) {
-    progress.note(`An earlier version has started cluster ${paths.name}; it is started anew and keeps its data.`);
+    progress.note(`Cluster ${paths.name} was started by an earlier version; restarting it and keeping its data.`);
   } else if (await becomesHealthy(paths, options)) {
     return await describe(paths, "running");
   }
@@ -112,7 +112,9 @@ async function becomesHealthy(
     };
   };
   const onBusy = () =>
-    progress?.note(`Cluster ${paths.name} runs but is slow to answer, as on a busy machine; waiting for it.`);
+    progress?.note(
+      `Cluster ${paths.name} is running but responds slowly, possibly because the machine is busy; waiting for it.`,
+    );
   return await recovers(look, { signal, onBusy, limits: { ...patience, hangMs: waitMs } });
 }
 
@@ -168,8 +170,7 @@ async function stopAndCheck(paths: ClusterPaths): Promise<void> {
   );
   if (left.length === 0) return;
   throw new Error(
-    `cluster ${paths.name}: stopped, but this is still there: ${left.map(({ kind, what }) => `${kind} ${what}`).join(", ")}. ` +
-      "Run `orrery local down` again; if it stays, a process outside the cluster holds on to it.",
+    `cluster ${paths.name}: stopped, but these resources remain: ${left.map(({ kind, what }) => `${kind} ${what}`).join(", ")}. Run \`orrery local down\` again; if they still remain, a process outside the cluster is using them.`,
   );
 }
 
@@ -235,7 +236,10 @@ export async function imagesIn(home: OrreryHome, signal?: AbortSignal): Promise<
 async function containerdOf(home: OrreryHome): Promise<ContainerdClient> {
   const { init } = await findInit(clusterPaths(home));
   if (init === undefined) {
-    throw new EnvironmentError("The cluster local does not run, so it takes no images.", "Run `orrery local up`.");
+    throw new EnvironmentError(
+      "The local cluster is not running, so images cannot be loaded into it.",
+      "Run `orrery local up`.",
+    );
   }
   return { enter: enterCommand("nsenter", init), path: await pathOf(init) };
 }

@@ -63,7 +63,7 @@ export async function startInit(
       ended = error.message;
     });
     child.once("exit", (code, by) => {
-      ended = `it ended with ${code === null ? by : `exit code ${code}`}`;
+      ended = `it exited with ${code === null ? by : `exit code ${code}`}`;
     });
     child.unref();
   } finally {
@@ -79,7 +79,7 @@ export async function startInit(
   const output = (await readFile(paths.bootLog, "utf8")).trim();
   throw new EnvironmentError(
     `The cluster's first process did not start: ${ended ?? "nothing happened for minutes"}${output === "" ? "" : `: ${output}`}.`,
-    "Making namespaces needs root with CAP_SYS_ADMIN: in a container, run it privileged.",
+    "Creating namespaces needs root with CAP_SYS_ADMIN: in a container, run it privileged.",
   );
 }
 

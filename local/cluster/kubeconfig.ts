@@ -40,7 +40,7 @@ export async function markStopped({ kubeconfig }: ClusterPaths): Promise<void> {
   const exec = {
     apiVersion: "client.authentication.k8s.io/v1",
     command: "a-local-cluster-that-runs",
-    installHint: "The local cluster does not run. Start it: npx orrery local up",
+    installHint: "The local cluster is not running. Start it: npx orrery local up",
     interactiveMode: "Never",
   };
   config.users[0].user = { exec }; // with a certificate beside it, no program would be asked for

@@ -31,7 +31,7 @@ export class LinkTaken extends EnvironmentError {
   constructor(link: Link, reason: string) {
     super(
       `The addresses ${link.cidr} of this cluster are in use on this machine (${reason}).`,
-      `Find out by what with \`ip address show to ${link.cidr}\` and stop it, or run \`orrery local reset\` to get other addresses.`,
+      `Find what uses them with \`ip address show to ${link.cidr}\` and stop it, or run \`orrery local reset\` to get other addresses.`,
     );
     this.name = "LinkTaken";
   }
@@ -67,13 +67,13 @@ function peerName(link: Link): string {
  * @throws LinkTaken
  */
 export async function reserve(ip: string, link: Link, id: string): Promise<void> {
-  if ((await usedLinks(ip)).has(link.index)) throw new LinkTaken(link, "an interface has one of them");
+  if ((await usedLinks(ip)).has(link.index)) throw new LinkTaken(link, "an interface uses one of them");
   const made = await exec(ip, [
     ...["link", "add", link.hostInterface, "address", hardwareAddress(id), "type", "veth"],
     ...["peer", "name", peerName(link)],
   ]);
   if (made.code !== 0) {
-    if (made.stderr.includes("File exists")) throw new LinkTaken(link, "another cluster was quicker");
+    if (made.stderr.includes("File exists")) throw new LinkTaken(link, "another cluster claimed them first");
     throw new Error(`ip link add ${link.hostInterface} type veth: ${made.stderr.trim()}`);
   }
   // No IPv6 address of its own making on the host's side. Where the kernel has no IPv6 there is none to prevent.

@@ -17,7 +17,7 @@ export function requireLinuxRoot(): void {
   }
   if (process.getuid?.() !== 0) {
     throw new EnvironmentError(
-      `The local cluster needs root to make namespaces; this is user ${process.getuid?.()}.`,
+      `The local cluster needs root to create namespaces; this is user ${process.getuid?.()}.`,
       `Start it as root: sudo env "PATH=$PATH" "HOME=$HOME" npx orrery ...\n  ${elsewhere}`,
     );
   }
@@ -50,7 +50,7 @@ export async function requireNamespaces(): Promise<void> {
   const made = await exec("unshare", [...unshare, "true"]);
   if (made.code === 0) return;
   throw new EnvironmentError(
-    `This process may not make namespaces, although it is root: ${made.stderr.trim()}.`,
+    `This process is not allowed to create namespaces, although it runs as root: ${made.stderr.trim()}.`,
     `In a container, run it privileged (with CAP_SYS_ADMIN and no seccomp filter). ${elsewhere}`,
   );
 }

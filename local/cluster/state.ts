@@ -25,25 +25,29 @@ export type ClusterState = z.output<typeof stateSchema>;
 export async function readState(paths: ClusterPaths): Promise<ClusterState | undefined> {
   const text = await readIfExists(paths.state);
   if (text === undefined) return undefined;
-  const reset = `Run \`orrery local reset\` to make the cluster anew (its data is lost), or restore ${paths.state} from a copy.`;
+  const reset = `Run \`orrery local reset\` to recreate the cluster (its data is lost), or restore ${paths.state} from a backup.`;
   let parsed: ReturnType<typeof stateSchema.safeParse>;
   try {
     parsed = stateSchema.safeParse(JSON.parse(text));
   } catch (error) {
-    throw new EnvironmentError(`The cluster's record ${paths.state} is not JSON: ${(error as Error).message}.`, reset, {
-      cause: error,
-    });
+    throw new EnvironmentError(
+      `The cluster's state file ${paths.state} is not JSON: ${(error as Error).message}.`,
+      reset,
+      {
+        cause: error,
+      },
+    );
   }
   if (!parsed.success) {
     throw new EnvironmentError(
-      `The cluster's record ${paths.state} is damaged: ${z.prettifyError(parsed.error)}.`,
+      `The cluster's state file ${paths.state} is damaged: ${z.prettifyError(parsed.error)}.`,
       reset,
     );
   }
   if (parsed.data.folder !== paths.folder) {
     throw new EnvironmentError(
-      `The cluster in ${paths.folder} was made in ${parsed.data.folder} and cannot run from another place.`,
-      `Move it back, or run \`orrery local reset\` to make it anew (its data is lost).`,
+      `The cluster in ${paths.folder} was created in ${parsed.data.folder} and cannot run from another location.`,
+      "Move it back, or run `orrery local reset` to recreate it (its data is lost).",
     );
   }
   return parsed.data;

@@ -33,12 +33,12 @@ export function changeFields(chosen: Chosen, changes: Readonly<Record<string, st
     if (kind === undefined) {
       const known = new Set(kinds.flatMap((one) => fieldsOf(one, "spec")));
       const fix = `There are ${[...known].map((name) => `spec.${name}`).join(", ")}.`;
-      throw new InputError([{ at: "--set", path, rule: "no Network and no Simulation has this field.", fix }]);
+      throw new InputError([{ at: "--set", path, rule: "neither a Network nor a Simulation has this field.", fix }]);
     }
     const resource = chosen[kind];
     if (resource === undefined) {
       const fix = "Name the Simulation's file too.";
-      throw new InputError([{ at: "--set", path, rule: "there is no Simulation that could have it.", fix }]);
+      throw new InputError([{ at: "--set", path, rule: "there is no Simulation to set it on.", fix }]);
     }
     resource.document.set([...resource.root, ...segmentsOf(path)], text);
   }

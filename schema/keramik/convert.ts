@@ -245,8 +245,8 @@ function fitProblems({ metadata, spec: network }: KeramikNetwork, simulation: Ke
     spec.runTime === undefined &&
       spec.users % replicas !== 0 && {
         path: "spec.users",
-        rule: `${spec.users} users do not divide among ${replicas} peers.`,
-        fix: `Write a multiple of ${replicas}; or runTime instead of run_time, with which users are those of each peer.`,
+        rule: `${spec.users} users cannot be divided evenly among ${replicas} peers.`,
+        fix: `Write a multiple of ${replicas}, or use runTime instead of run_time, which makes users a count per peer.`,
       },
     spec.scenario === "recon-event-sync" &&
       isKubo && {
@@ -273,8 +273,8 @@ function fitProblems({ metadata, spec: network }: KeramikNetwork, simulation: Ke
 const noSimulation: Remark = {
   document: "network",
   path: "",
-  rule: "there is no Simulation, so a run has one user who updates and reads for a minute.",
-  fix: "Add a Simulation as a further document.",
+  rule: "there is no Simulation, so a run has one user that updates and reads for a minute.",
+  fix: "Add a Simulation as another YAML document.",
 };
 
 /** Remarks on fields that mean nothing here, where they have a value; each with the reason. */
@@ -284,14 +284,18 @@ const readOver = (
 ): Remark[] =>
   fields
     .filter(([, value]) => value !== undefined && value !== false)
-    .map(([path, , why]) => ({ document, path, rule: `it is read over: ${why}.` }));
+    .map(([path, , why]) => ({ document, path, rule: `it is ignored: ${why}.` }));
 
 function networkRemarks(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Remark[] {
   const groups = groupsIn(spec);
   const isPrepared = groups.some(({ initConfigMap, initImageName }) => (initConfigMap ?? initImageName) !== undefined);
   const remarks = readOver("network", [
-    ["spec.datadog", spec.datadog, "there is no Datadog here; `observe` in an experiment file has what there is"],
-    ["spec.cas", spec.cas, "the anchor service of a local network has settings of its own"],
+    [
+      "spec.datadog",
+      spec.datadog,
+      "Datadog is not supported; see `observe` in an experiment file for the alternatives",
+    ],
+    ["spec.cas", spec.cas, "the anchor service of a local network has its own settings"],
     [
       "spec.ttlSeconds",
       spec.ttlSeconds,
@@ -301,14 +305,14 @@ function networkRemarks(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Rem
     [
       "spec.monitoring.podMonitor",
       spec.monitoring?.podMonitor?.enabled,
-      "no PodMonitors are made; `observe.prometheus` in an experiment file scrapes the peers",
+      "no PodMonitors are created; `observe.prometheus` in an experiment file scrapes the peers",
     ],
-    ["spec.bootstrap.percent", spec.bootstrap?.percent, "peers are connected as soon as they are there"],
+    ["spec.bootstrap.percent", spec.bootstrap?.percent, "peers are connected as soon as they are available"],
   ]);
   if (unwritten !== "either" || groups.every(({ ipfs }) => ipfs !== undefined)) return remarks;
   const rule =
-    "ipfs is not written: peers run ceramic-one, as Keramik's do, where the cluster pulls images, and kubo elsewhere.";
-  const fix = "Write ipfs: {go: {}} or ipfs: {rust: {}} to have the same everywhere.";
+    "ipfs is not set: peers run ceramic-one, as in Keramik, if the cluster can pull images, and kubo otherwise.";
+  const fix = "Write ipfs: {go: {}} or ipfs: {rust: {}} to run the same on every cluster.";
   return [...remarks, { document: "network", path: "spec.ceramic", rule, fix }];
 }
 
@@ -319,11 +323,11 @@ function simulationRemarks(spec: KeramikSimulation["spec"]): Remark[] {
   return readOver("simulation", [
     ["spec.image", image, "drivers run the image `driver`; `--image driver=<reference>` replaces it"],
     ["spec.imagePullPolicy", imagePullPolicy, "drivers run the image `driver`"],
-    ["spec.devMode", devMode, "it was about Redis, which is not needed here"],
-    ["spec.logLevel", logLevel, "drivers log one way"],
-    ["spec.casNetwork", casNetwork, "the anchor service is the network's"],
-    ["spec.casController", casController, "the anchor service is the network's"],
-    ["spec.anchorWaitTime", waits, `${spec.scenario} does not look at anchors`],
+    ["spec.devMode", devMode, "it configures Redis, which Orrery does not use"],
+    ["spec.logLevel", logLevel, "driver logging is not configurable"],
+    ["spec.casNetwork", casNetwork, "the network determines the anchor service"],
+    ["spec.casController", casController, "the network determines the anchor service"],
+    ["spec.anchorWaitTime", waits, `${spec.scenario} does not check anchors`],
     [
       "spec.successRequestTarget",
       target === undefined && spec.successRequestTarget,

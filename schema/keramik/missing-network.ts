@@ -12,7 +12,7 @@ export function missingNetwork(resources: readonly Resource[]): string | undefin
   const namespace = simulation.document.valueAt([...simulation.root, "metadata", "namespace"]);
   const [, network] = /^keramik-(.+)$/.exec(String(namespace)) ?? [];
   if (network !== undefined) return network;
-  const rule = "it names no network, and there is no Network beside it.";
+  const rule = "it names no network, and no Network was given with it.";
   const fix = "Write keramik-<network>, or name the Network's file too: orrery run small.yaml basic.yaml.";
   const at = simulation.document.locate([...simulation.root, "metadata", "namespace"]) ?? simulation.document.file;
   throw new InputError([{ at, path: "metadata.namespace", rule, fix }]);

@@ -5,9 +5,9 @@ import { bootstrap, ceramicSpec, ignored, keramikVersion, metadata, nodeSelector
 const networkFields = {
   replicas: z
     .int()
-    .min(1, { error: "a network without peers has nobody who could be asked; write 1 or more" })
+    .min(1, { error: "a network needs at least one peer; write 1 or more" })
     .max(1_000)
-    .meta({ description: "Peers altogether.", unit: "pods" }),
+    .meta({ description: "Total number of peers.", unit: "pods" }),
   bootstrap: bootstrap.optional(),
   privateKeySecret: z.string().min(1).optional(),
   networkType: z.enum(["mainnet", "testnet-clay", "dev-unstable", "local", "inmemory"]).optional(),
@@ -26,7 +26,7 @@ const networkFields = {
           { enabled: z.boolean().optional(), podTargetLabels: z.array(z.string()).optional() },
           {
             error: ({ input }) =>
-              typeof input === "boolean" ? `it has settings; write {enabled: ${input}}` : undefined,
+              typeof input === "boolean" ? `it is a mapping of settings; write {enabled: ${input}}` : undefined,
           },
         )
         .optional(),
@@ -46,7 +46,7 @@ export const networkSpecs = {
     ceramic: z
       .union([groups, ceramicSpec])
       .optional()
-      .meta({ description: "Groups of peers: a list, or one group.", "x-kubernetes-preserve-unknown-fields": true }),
+      .meta({ description: "Peer groups: a list, or a single group.", "x-kubernetes-preserve-unknown-fields": true }),
   }),
 };
 

@@ -8,7 +8,7 @@ export const keramikVersion = "keramik.3box.io/v1alpha1";
 const quantity = z
   .union([
     z.string().regex(/^\d+(\.\d+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$/, {
-      error: 'that is no quantity; write one, such as "250m" or "1Gi"',
+      error: 'not a valid quantity; write one such as "250m" or "1Gi"',
     }),
     z.number().min(0),
   ])
@@ -21,7 +21,9 @@ export const environment = z.record(z.string(), z.string());
 
 export const resourceLimits = z
   .strictObject({ cpu: quantity.optional(), memory: quantity.optional(), storage: quantity.optional() })
-  .meta({ description: "Both request and limit; storage is ephemeral. What a block leaves out has no limit." });
+  .meta({
+    description: "Used as both request and limit; storage is ephemeral. A resource that a block omits has no limit.",
+  });
 
 export const persistentStorage = z
   .strictObject({ size: quantity.optional(), class: z.string().min(1).optional() })
@@ -49,7 +51,7 @@ export const ipfs = z
   .superRefine((written, context) => {
     const ways = [written.kind, written.rust, written.go].filter((way) => way !== undefined);
     if (ways.length !== 1) {
-      context.addIssue({ code: "custom", message: "say how IPFS runs once: rust, go, or kind" });
+      context.addIssue({ code: "custom", message: "set only one of rust, go and kind" });
     }
     const beside = Object.keys(flavour).find((key) => key in written);
     if (written.kind === undefined && beside !== undefined) {
@@ -61,7 +63,7 @@ export const ipfs = z
     "x-kubernetes-validations": [
       {
         rule: "[has(self.kind), has(self.rust), has(self.go)].filter(way, way).size() == 1",
-        message: "say how IPFS runs once: rust, go, or kind",
+        message: "set only one of rust, go and kind",
       },
     ],
   });
@@ -90,7 +92,7 @@ export const bootstrap = z.strictObject({
   percent: z
     .union([z.int().min(0).max(100), z.string().regex(/^\d{1,3}%$/)])
     .optional()
-    .meta({ description: "Share of peers that have to be ready first.", "x-kubernetes-int-or-string": true }),
+    .meta({ description: "Fraction of peers that must be ready first.", "x-kubernetes-int-or-string": true }),
 });
 
 /** A section that means nothing here. */
@@ -106,7 +108,7 @@ export const metadata = z.looseObject({
   name: z.string().regex(/^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/, {
     error: ({ input }) =>
       /[<>]/.test(String(input))
-        ? `${JSON.stringify(input)} stands for a name of yours; write that`
+        ? `${JSON.stringify(input)} is a placeholder; replace it with your own name`
         : "a name is 1 to 40 lower-case letters, digits and dashes, starting with a letter",
   }),
 });

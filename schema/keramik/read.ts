@@ -96,11 +96,11 @@ function readOver(resource: Resource, { Simulation }: Chosen): Problem {
   const kind = String(resource.kind ?? "document without a kind");
   const isOther = kindOf(resource) === undefined;
   const rule = isOther
-    ? `it is read over: a ${kind} is no Network or Simulation.`
-    : `it is read over: this run has the Simulation in ${Simulation?.document.file}.`;
+    ? `it is ignored: a ${kind} is not a Network or Simulation.`
+    : `it is ignored: this run uses the Simulation in ${Simulation?.document.file}.`;
   const fix = isOther
     ? (otherTools[kind] ?? "Apply it with kubectl, from a file of its own, if the cluster lacks it.")
-    : "Run it by itself afterwards.";
+    : "Run it separately afterwards.";
   return placed({ path: isOther ? "kind" : "", rule, fix }, locateIn(resource));
 }
 

@@ -12,11 +12,15 @@ const minutes = z
 const simulationFields = {
   scenario: z
     .enum(scenarioNames, { error: (issue) => unknownScenario(issue.input) })
-    .meta({ description: "What users do." }),
-  users: z.int().min(1).max(1_000_000).meta({ description: "Users of each peer; in the old spelling of all peers." }),
+    .meta({ description: "Scenario that users run." }),
+  users: z
+    .int()
+    .min(1)
+    .max(1_000_000)
+    .meta({ description: "Users per peer; in the legacy format, the total for all peers." }),
   image: z.string().min(1).optional(),
   imagePullPolicy: pullPolicy.optional(),
-  throttleRequests: z.int().min(1).optional().meta({ description: "Requests per second of each worker." }),
+  throttleRequests: z.int().min(1).optional().meta({ description: "Requests per second per worker." }),
   successRequestTarget: z.int().min(0).optional(),
   devMode: z.boolean().optional(),
   logLevel: z.enum(["warn", "info", "debug", "trace"]).optional(),
@@ -25,7 +29,7 @@ const simulationFields = {
     .min(0)
     .max(86_400)
     .optional()
-    .meta({ description: "Before anchors are looked at.", unit: "s" }),
+    .meta({ description: "Time to wait before checking anchors.", unit: "s" }),
   casNetwork: z.string().optional(),
   casController: z.string().optional(),
 };
@@ -34,7 +38,7 @@ function unknownScenario(input: unknown): string {
   return `there is no scenario ${JSON.stringify(input)}; there are ${scenarioNames.join(", ")}`;
 }
 
-const runTime = minutes.meta({ description: "How long users act.", unit: "min" });
+const runTime = minutes.meta({ description: "Duration of the load.", unit: "min" });
 const onceRunTime = "give the run time once, as runTime or, in the old spelling, as run_time";
 
 /** `Simulation.spec` by spelling, as for networks. */

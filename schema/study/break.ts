@@ -12,17 +12,19 @@ export const breakSchema = z.strictObject({
     .min(1)
     .optional()
     .meta({
-      description:
-        "Kinds of faults that are tried; all that the system's members and links can take where it is left out.",
+      description: "Fault kinds to try. Default: all kinds that the system's members and links support.",
       examples: [["kill", "pause", "partition"]],
     }),
-  atOnce: z.int().min(1).max(4).default(2).meta({ description: "Most faults that last at the same time." }),
+  atOnce: z.int().min(1).max(4).default(2).meta({ description: "Maximum number of concurrent faults." }),
   for: durationSchema({ min: "1m", max: "168h" })
     .prefault("20m")
-    .meta({ description: "Time for the whole search.", examples: ["20m"] }),
+    .meta({ description: "Time budget for the whole search.", examples: ["20m"] }),
   recover: durationSchema({ min: "5s", max: "10m" })
     .prefault("15s")
-    .meta({ description: "The network has to serve again so long after the last fault has ended.", examples: ["15s"] }),
+    .meta({
+      description: "The network must be serving again within this time after the last fault ends.",
+      examples: ["15s"],
+    }),
 });
 export type Break = z.output<typeof breakSchema>;
 

@@ -65,7 +65,12 @@ export async function loadStudy(file: string, changes: Changes = {}): Promise<Lo
   requireSound(study, name, document);
   const range = study.find === undefined ? undefined : searchRange(study.find);
   if (range === null) {
-    throw misfit(document, ["find"], "`from` and `to` are no numbers in the same unit, the lower one first.", findFix);
+    throw misfit(
+      document,
+      ["find"],
+      "`from` and `to` must be numbers in the same unit, and `from` must be lower.",
+      findFix,
+    );
   }
   const experiment = isAbsolute(study.experiment) ? study.experiment : join(dirname(file), study.experiment);
   const common = Object.fromEntries(Object.entries(study.set).map(([path, value]) => [path, textOf(value)]));
@@ -116,7 +121,7 @@ async function readStudyFile(file: string): Promise<YamlDocument> {
   const [document, second] = readDocuments(decodeText(bytes, file), file);
   if (document === undefined || second !== undefined) {
     const rule = document === undefined ? "the file is empty." : "there is a second document.";
-    throw refusal(file, rule, "Write one study a file.");
+    throw refusal(file, rule, "Write one study per file.");
   }
   return document;
 }
@@ -146,26 +151,36 @@ function requireSound({ vary, find, repeat, break: faults }: Study, name: string
   }
   if (faults !== undefined && (paths.length > 0 || find !== undefined)) {
     const rule = "a search for faults has one network and one load.";
-    throw misfit(document, ["break"], rule, "Leave `vary` and `find` out; `set` gives fields other values.");
+    throw misfit(document, ["break"], rule, "Remove `vary` and `find`; use `set` to override fields.");
   }
   if (!/^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/.test(name)) {
-    const rule = `"${name}" is no name: 1 to 40 lower-case letters, digits and dashes, starting with a letter.`;
-    throw misfit(document, ["name"], rule, "Write `name:` with another one.");
+    const rule = `"${name}" is not a valid name: use 1 to 40 lower-case letters, digits and dashes, starting with a letter.`;
+    throw misfit(document, ["name"], rule, "Set `name:` to a valid name.");
   }
   const fixed = [...paths, find?.most].find((path) => path === "name" || path === "schema");
   if (fixed !== undefined) {
     throw misfit(document, ["vary"], `all runs of a study share their ${fixed}.`, "Vary another field.");
   }
   if (find !== undefined && paths.includes(find.most)) {
-    throw misfit(document, ["find", "most"], `${find.most} varies already.`, "Take it out of `vary`.");
+    throw misfit(document, ["find", "most"], `${find.most} is already in \`vary\`.`, "Remove it from `vary`.");
   }
   const twice = paths.find((path) => new Set(vary[path]?.map(textOf)).size !== vary[path]?.length);
   if (twice !== undefined) {
-    throw misfit(document, ["vary", twice], "a value is there twice.", "Write it once; `repeat` says how often.");
+    throw misfit(
+      document,
+      ["vary", twice],
+      "a value is listed twice.",
+      "List it once; `repeat` sets the number of runs.",
+    );
   }
   const runs = Object.values(vary).reduce((count, { length }) => count * length, find?.runs ?? repeat);
   if (runs > mostRuns) {
-    throw misfit(document, ["vary"], `these are ${runs} runs.`, `A study has ${mostRuns} at most: leave values out.`);
+    throw misfit(
+      document,
+      ["vary"],
+      `this results in ${runs} runs.`,
+      `A study can have at most ${mostRuns} runs: remove some values.`,
+    );
   }
 }
 

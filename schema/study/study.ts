@@ -14,50 +14,55 @@ export const studySchema = z.strictObject({
     .string()
     .regex(/^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/)
     .optional()
-    .meta({ description: "Name of the study; that of its file where it is left out.", examples: ["kv-members"] }),
+    .meta({ description: "Name of the study. Default: the file name.", examples: ["kv-members"] }),
   experiment: z
     .string()
     .min(1)
-    .meta({ description: "File of the experiment, relative to this one.", examples: ["kv.yaml"] }),
-  seed: z.int().min(0).default(1).meta({ description: "Root of the order of the runs." }),
+    .meta({ description: "Path of the experiment file, relative to this file.", examples: ["kv.yaml"] }),
+  seed: z.int().min(0).default(1).meta({ description: "Seed for the order of the runs." }),
   set: z
     .record(path, z.unknown())
     .default({})
     .meta({
-      description: "Other values than the experiment has, for all runs, by path.",
+      description: "Overrides for experiment fields, by path, applied to all runs.",
       examples: [{ "workload.phases.measure": "20s" }],
     }),
   vary: z
     .record(path, z.array(z.unknown()).min(1).max(50))
     .default({})
     .meta({
-      description: "Fields of the experiment by path, each with the values it takes. Every combination is run.",
+      description: "Experiment fields to vary, by path, each with a list of values. Every combination is run.",
       examples: [{ "network.replicas": [3, 5, 7] }],
     }),
   find: z
     .strictObject({
-      most: path.meta({ description: "Field whose highest value is searched.", examples: ["workload.arrival.rate"] }),
-      from: quantity.meta({ description: "Value to begin with.", examples: ["100/s"] }),
+      most: path.meta({ description: "Field to maximize.", examples: ["workload.arrival.rate"] }),
+      from: quantity.meta({ description: "First value to try.", examples: ["100/s"] }),
       to: quantity.meta({ description: "Highest value to try.", examples: ["20000/s"] }),
       precision: z
         .number()
         .min(0.02)
         .max(1)
         .default(0.25)
-        .meta({ description: "The search ends when the range is this narrow, as a share of its lower end." }),
-      runs: z.int().min(5).max(200).default(30).meta({ description: "Most valid runs of a search." }),
+        .meta({ description: "The search ends when the range is this narrow, as a fraction of its lower bound." }),
+      runs: z.int().min(5).max(200).default(30).meta({ description: "Maximum number of valid runs per search." }),
     })
     .optional()
     .meta({
-      description: "Search the highest value with which all objectives are met, for every combination of `vary`.",
+      description: "Search for the highest value that meets all objectives, for every combination in `vary`.",
       examples: [{ most: "workload.arrival.rate", from: "100/s", to: "20000/s" }],
     }),
   break: breakSchema.optional().meta({
     description:
-      "Search for faults that the network does not survive, and for the shortest experiment that shows each.",
+      "Search for faults that the network does not survive, and for the shortest experiment that reproduces each failure.",
     examples: [{ with: ["kill", "pause", "partition"], for: "20m" }],
   }),
-  repeat: z.int().min(1).max(100).default(3).meta({ description: "Valid runs of each combination; not for a search." }),
+  repeat: z
+    .int()
+    .min(1)
+    .max(100)
+    .default(3)
+    .meta({ description: "Number of valid runs per combination; does not apply to searches." }),
 });
 
 /** A study with its defaults. */

@@ -7,14 +7,14 @@ const imageSchema = z.string().min(1);
 const pullPolicySchema = z
   .enum(["Always", "IfNotPresent", "Never"])
   .default("IfNotPresent")
-  .meta({ description: "When the image is pulled." });
+  .meta({ description: "Image pull policy." });
 const storageSchema = sizeSchema({ min: "64Mi", max: "16Ti" });
 const storageClassSchema = z.string().min(1).optional().meta({
-  description: "Storage class of the volume instead of the cluster target's.",
+  description: "Storage class of the volume; overrides that of the cluster target.",
 });
 
 const environmentSchema = z
-  .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: "that is no name of a variable" }), plainText)
+  .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: "not a valid variable name" }), plainText)
   .default({});
 
 const resourcesSchema = z
@@ -25,18 +25,18 @@ const resourcesSchema = z
     cpuLimit: cpuSchema({ min: "10m", max: "64" })
       .optional()
       .meta({
-        description: "CPU it may use; by default a core or twice what it requests, whichever is more.",
+        description: "CPU limit. Default: one core or twice the request, whichever is greater.",
         unit: "cores",
         examples: ["500m"],
       }),
     memory: sizeSchema({ min: "32Mi", max: "256Gi" })
       .optional()
-      .meta({ description: "Memory requested, and its limit.", unit: "size", examples: ["512Mi"] }),
+      .meta({ description: "Memory request and limit.", unit: "size", examples: ["512Mi"] }),
     ephemeralStorage: sizeSchema({ min: "16Mi", max: "1Ti" })
       .optional()
-      .meta({ description: "Disk besides volumes, requested and its limit.", unit: "size", examples: ["1Gi"] }),
+      .meta({ description: "Ephemeral storage request and limit.", unit: "size", examples: ["1Gi"] }),
     defaults: z.boolean().default(true).meta({
-      description: "Whether CPU and memory that are left out have a default; without one, nothing bounds them.",
+      description: "Whether omitted CPU and memory settings get defaults; without defaults they are unlimited.",
     }),
   })
   .superRefine(({ cpu = 0, cpuLimit = cpu }, context) => {
@@ -45,15 +45,17 @@ const resourcesSchema = z
     context.addIssue({ code: "custom", path: ["cpuLimit"], message, params: { value: orMore(formatCpu(cpu)) } });
   })
   .prefault({})
-  .meta({ description: "What the container gets." });
+  .meta({ description: "Container resources." });
 export type CeramicResources = z.output<typeof resourcesSchema>;
 
 const common = {
   imagePullPolicy: pullPolicySchema,
   resources: resourcesSchema,
-  storage: storageSchema.prefault("1Gi").meta({ description: "Volume with its blocks.", unit: "size" }),
+  storage: storageSchema.prefault("1Gi").meta({ description: "Volume for the block store.", unit: "size" }),
   storageClass: storageClassSchema,
-  env: environmentSchema.meta({ description: "Variables of the container, over the predefined ones." }),
+  env: environmentSchema.meta({
+    description: "Environment variables of the container; they override the predefined ones.",
+  }),
 };
 
 /** Words of an `ipfs config` line as a shell would take them apart: blanks separate, quotes join. */
@@ -90,43 +92,43 @@ export function kuboSetting(line: string): KuboSetting | undefined {
 const kuboSchema = z
   .strictObject({
     kind: z.literal("go"),
-    image: imageSchema.optional().meta({ description: "Image with kubo instead of the one built here." }),
+    image: imageSchema.optional().meta({ description: "kubo image to use instead of the one that Orrery builds." }),
     ...common,
     commands: z
       .array(
         z
           .string()
           .refine((line) => kuboSetting(line) !== undefined, {
-            error: "only `ipfs config [--json] <key> <value>` is run, for there is no shell",
+            error: "only `ipfs config [--json] <key> <value>` is supported, because there is no shell",
           })
           .meta({ examples: ["ipfs config Routing.Type none"] }),
       )
       .max(64)
       .default([])
       .meta({
-        description: "Settings of kubo over the predefined ones, as `ipfs config` takes them.",
+        description: "kubo settings, as `ipfs config` commands; they override the predefined ones.",
         examples: [["ipfs config --json Swarm.RelayClient.Enabled false"]],
       }),
   })
-  .meta({ description: "kubo, which speaks pubsub and bitswap." });
+  .meta({ description: "kubo, which uses pubsub and bitswap." });
 
 const rustSchema = z
   .strictObject({
     kind: z.literal("rust"),
     image: imageSchema
       .optional()
-      .meta({ description: "Image with ceramic-one instead of upstream's; `--image` names one too." }),
+      .meta({ description: "ceramic-one image to use instead of the upstream one; `--image` can also set it." }),
     ...common,
     rustLog: z
       .string()
       .default("info,ceramic_one=debug,multipart=error")
-      .meta({ description: "What ceramic-one logs: RUST_LOG." }),
+      .meta({ description: "Log filter for ceramic-one (RUST_LOG)." }),
     migrationCommand: z
       .array(z.string())
       .default([])
-      .meta({ description: "Arguments of `ceramic-one migrations`, run before it starts." }),
+      .meta({ description: "Arguments for `ceramic-one migrations`, which runs before ceramic-one starts." }),
   })
-  .meta({ description: "ceramic-one, which speaks Recon; not tried here." });
+  .meta({ description: "ceramic-one, which uses Recon; not tested with Orrery." });
 
 /** Peers that are alike: one StatefulSet. */
 export const ceramicGroupSchema = z
@@ -135,40 +137,41 @@ export const ceramicGroupSchema = z
       .string()
       .regex(/^[a-z]([a-z0-9-]{0,28}[a-z0-9])?$/, { error: "a name is 1 to 30 lower-case letters, digits and dashes" })
       .optional()
-      .meta({ description: "Name of the group, its pods and its Service; by default ceramic-<n>." }),
-    weight: z
-      .number()
-      .positive()
-      .max(1_000_000)
-      .default(1)
-      .meta({ description: "Weight of the group's share of the replicas. The heaviest groups get the remainder." }),
+      .meta({ description: "Name of the group, its pods and its Service. Default: ceramic-<n>." }),
+    weight: z.number().positive().max(1_000_000).default(1).meta({
+      description:
+        "Weight that determines the group's share of the replicas. Groups with the highest weights get the remainder.",
+    }),
     image: imageSchema.optional().meta({
-      description: "Image with js-ceramic instead of the one built here, with its files where upstream's have them.",
+      description:
+        "js-ceramic image to use instead of the one that Orrery builds; it must have the same file layout as the upstream images.",
       examples: ["ceramicnetwork/js-ceramic:latest"],
     }),
     imagePullPolicy: pullPolicySchema,
     resources: resourcesSchema,
-    storage: storageSchema.prefault("1Gi").meta({ description: "Volume with state and index.", unit: "size" }),
+    storage: storageSchema.prefault("1Gi").meta({ description: "Volume for the state store and index.", unit: "size" }),
     storageClass: storageClassSchema,
-    env: environmentSchema.meta({ description: "Variables of js-ceramic, over the predefined ones." }),
+    env: environmentSchema.meta({
+      description: "Environment variables for js-ceramic; they override the predefined ones.",
+    }),
     index: z
       .enum(["sqlite", "postgres"])
       .default("sqlite")
-      .meta({ description: "Database of the index: a file, or a PostgreSQL beside each peer." }),
+      .meta({ description: "Index database: a file, or one PostgreSQL server per peer." }),
     postgres: z
       .strictObject({
         resources: resourcesSchema,
         storage: storageSchema.prefault("1Gi").meta({ description: "Volume of the database.", unit: "size" }),
       })
       .prefault({})
-      .meta({ description: "PostgreSQL beside each peer, where the index is one." }),
+      .meta({ description: "Settings for each peer's PostgreSQL server, if the index uses PostgreSQL." }),
     ipfs: z.discriminatedUnion("kind", [kuboSchema, rustSchema]).prefault({ kind: "go" }).meta({
-      description: "What stores blocks and talks to the other peers.",
+      description: "The IPFS node that stores blocks and communicates with other peers.",
     }),
     pulledIpfs: rustSchema.optional().meta({
       description:
-        "ceramic-one that runs in place of `ipfs` where images of public registries are pulled, as in Keramik's networks.",
+        "ceramic-one settings that replace `ipfs` on clusters that pull images from public registries, as in Keramik's networks.",
     }),
   })
-  .meta({ description: "Peers that are alike." });
+  .meta({ description: "A group of identically configured peers." });
 export type CeramicGroup = z.output<typeof ceramicGroupSchema>;

@@ -5,23 +5,24 @@ import { nodeSelectorTerms, secretPath } from "./system.ts";
 
 const anchorServices = ["auto", "ceramic-anchor-service", "stand-in"] as const;
 
-const urlSchema = z.url({ protocol: /^https?$/, error: "that is no http or https URL" });
+const urlSchema = z.url({ protocol: /^https?$/, error: "not an http or https URL" });
 
 const bootstrapSchema = z
   .strictObject({
-    enabled: z.boolean().default(true).meta({ description: "Whether peers are connected to each other at all." }),
+    enabled: z.boolean().default(true).meta({ description: "Whether to connect the peers to each other." }),
     method: z.enum(["ring", "random", "sentinel"]).default("sentinel").meta({
-      description: "Whom a peer is connected to: the next n, n drawn from the seed, or the first n of all.",
+      description:
+        "Which peers each peer connects to: the next n, n drawn from the seed, or the first n in the network.",
     }),
-    n: z.int().min(1).max(100).default(3).meta({ description: "How many others each peer is connected to." }),
-    image: z.string().min(1).optional().meta({ description: "Image of the Job that connects them." }),
+    n: z.int().min(1).max(100).default(3).meta({ description: "Number of peers that each peer connects to." }),
+    image: z.string().min(1).optional().meta({ description: "Image of the Job that connects the peers." }),
     imagePullPolicy: z
       .enum(["Always", "IfNotPresent", "Never"])
       .default("IfNotPresent")
-      .meta({ description: "When that image is pulled." }),
+      .meta({ description: "Pull policy for that image." }),
   })
   .prefault({})
-  .meta({ description: "How peers are first connected." });
+  .meta({ description: "How peers are initially connected." });
 
 /**
  * Share of each weight in so many replicas: rounded down, and what is left one each to the heaviest first. Weights that
@@ -44,36 +45,41 @@ export const ceramicNetwork = z
   .strictObject({
     system: z.literal("ceramic"),
     replicas: z.int().min(1).max(mostPeers).default(3).meta({
-      description: "Peers of all groups together; each is js-ceramic and what stores its blocks.",
+      description: "Total number of peers across all groups; each peer is js-ceramic plus an IPFS node.",
       unit: "pods",
     }),
     networkType: z.enum(["inmemory", "local", "dev-unstable", "testnet-clay", "mainnet"]).default("inmemory").meta({
-      description: "inmemory has no anchors; local has an anchor service and a chain of its own; others are public.",
+      description:
+        "inmemory has no anchors; local has its own anchor service and chain; the others are public networks.",
     }),
-    groups: z.array(ceramicGroupSchema).min(1).max(10).prefault([{}]).meta({ description: "Kinds of peers." }),
+    groups: z.array(ceramicGroupSchema).min(1).max(10).prefault([{}]).meta({ description: "Peer groups." }),
     bootstrap: bootstrapSchema,
     routing: z.enum(["mesh", "dht"]).default("mesh").meta({
-      description: "How kubo finds blocks: all peers are connected, or a DHT grows from the bootstrap's connections.",
+      description:
+        "How kubo finds blocks: by connecting all peers, or through a DHT that grows from the bootstrap connections.",
     }),
     privateKeySecret: secretPath.optional().meta({
-      description: "Secret whose first key is the admin's private key, 32 bytes in hex; by default one is made.",
+      description: "Secret whose first key holds the admin's private key (32 bytes in hex). Default: a generated key.",
       examples: ["keramik/admin"],
     }),
     casApiUrl: urlSchema
       .optional()
-      .meta({ description: "Anchor service to use; local has one of its own.", examples: ["http://cas:8081"] }),
+      .meta({ description: "Anchor service to use; a local network has its own.", examples: ["http://cas:8081"] }),
     ethRpcUrl: urlSchema
       .optional()
-      .meta({ description: "Ethereum JSON-RPC that anchors are checked with.", examples: ["http://ganache:8545"] }),
+      .meta({ description: "Ethereum JSON-RPC endpoint for verifying anchors.", examples: ["http://ganache:8545"] }),
     cas: z
       .strictObject({
-        enabled: z.boolean().default(true).meta({ description: "Whether local gets an anchor service of its own." }),
+        enabled: z
+          .boolean()
+          .default(true)
+          .meta({ description: "Whether to deploy an anchor service for a local network." }),
         service: z.enum(anchorServices).default("auto").meta({
           description:
-            "What it is: ceramic-anchor-service itself, or a stand-in with the same interface; auto is the former where images can be pulled.",
+            "Implementation: the real ceramic-anchor-service, or a stub with the same interface; auto uses the real one if images can be pulled.",
         }),
         batchLinger: z.int().min(0).max(3_600).default(1).meta({
-          description: "How long requests are collected before they are anchored together.",
+          description: "How long requests are collected before they are anchored as a batch.",
           unit: "seconds",
         }),
       })
@@ -81,7 +87,7 @@ export const ceramicNetwork = z
       .meta({ description: "The anchor service of a local network." }),
     devMode: z.boolean().default(false).meta({
       description:
-        "No default requests and limits of CPU and memory in the network's pods: only what is written holds.",
+        "Disable default CPU and memory requests and limits for the network's pods; only explicit values apply.",
     }),
     debugMode: z.boolean().default(false).meta({
       description: "js-ceramic listens for a debugger on port 9229.",

@@ -27,7 +27,7 @@ function nameProblems(network: CeramicSection): Finding[] {
   return names.flatMap((name, index) => {
     const path = `network.groups[${index}].name`;
     const fix = { [path]: `${name}-${index}` };
-    return names.indexOf(name) < index ? [{ path, rule: `there are two groups ${name}.`, fix }] : [];
+    return names.indexOf(name) < index ? [{ path, rule: `two groups are named ${name}.`, fix }] : [];
   });
 }
 
@@ -68,7 +68,7 @@ function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSecti
     return [
       {
         path: "network.casApiUrl",
-        rule: "an inmemory network has no anchors, so no anchor service would be asked.",
+        rule: "an inmemory network has no anchors, so the anchor service would not be used.",
         fix: [{ "network.casApiUrl": null }, { "network.networkType": "dev-unstable" }],
       },
     ];
@@ -78,7 +78,7 @@ function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSecti
     return [
       {
         path: "network.cas.enabled",
-        rule: "a local network needs an anchor service, and its own is off.",
+        rule: "a local network needs an anchor service, and its own is disabled.",
         fix: [{ "network.cas.enabled": true }, { ...anchorService, ...chain }],
       },
     ];
@@ -87,7 +87,7 @@ function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSecti
     return [
       {
         path: "network.ethRpcUrl",
-        rule: "the network's own anchor service writes to a chain of its own, and anchors would be looked for in another.",
+        rule: "the network's anchor service writes to its own chain, but anchors would be verified against another.",
         fix: [{ "network.ethRpcUrl": null }, anchorService],
       },
     ];
@@ -110,14 +110,14 @@ export function ceramicLoadProblems({ groups }: CeramicSection, { operations, pa
   if (needy !== undefined && parameters.documents === 0) {
     problems.push({
       path: "workload.parameters.documents",
-      rule: `${needy} needs documents, and there are none before the load begins.`,
+      rule: `${needy} needs documents, and none are created before the load starts.`,
       fix: { "workload.parameters.documents": orMore(1) },
     });
   }
   if (operations.query !== undefined && parameters.shapes.every((shape) => shape === "small")) {
     problems.push({
       path: "workload.parameters.shapes",
-      rule: "query asks for documents by a field that small ones do not have.",
+      rule: "query filters by a field that small documents do not have.",
       fix: [["small", "large"], ["kilobyte"]].map((shapes) => ({ "workload.parameters.shapes": shapes })),
     });
   }
@@ -125,14 +125,14 @@ export function ceramicLoadProblems({ groups }: CeramicSection, { operations, pa
   if (onBlocks.length > 0 && groups.some(({ ipfs, pulledIpfs }) => (pulledIpfs ?? ipfs).kind === "rust")) {
     problems.push({
       path: `workload.operations.${onBlocks[0]}`,
-      rule: "ceramic-one takes no blocks by IPFS's RPC: it has had no block/put since January 2024.",
+      rule: "ceramic-one does not accept blocks over the IPFS RPC API: block/put was removed in January 2024.",
       fix: [allOf("go", groups), { "workload.operations": { create: 1 } }],
     });
   }
   if (operations.recon_event !== undefined && groups.some(({ ipfs }) => ipfs.kind !== "rust" && !ipfs.image)) {
     problems.push({
       path: "workload.operations.recon_event",
-      rule: "ceramic-one takes such events, and the peers run kubo.",
+      rule: "only ceramic-one accepts such events, and the peers run kubo.",
       fix: [allOf("rust", groups), { "workload.operations": { create: 1 } }],
     });
   }
@@ -152,8 +152,8 @@ export function ceramicWarnings(network: CeramicSection, { parameters }: Ceramic
   if (new Set(groups.map(({ ipfs }) => ipfs.kind)).size > 1) {
     problems.push({
       path: "network.groups",
-      rule: "kubo tells of writes by pubsub and today's ceramic-one by Recon, so peers of one kind may see nothing of the other.",
-      fix: [allOf("go", groups), "leave it as it is where the images understand each other"],
+      rule: "kubo announces writes over pubsub and current ceramic-one over Recon, so peers of one kind may not see writes from the other.",
+      fix: [allOf("go", groups), "keep it if the images are compatible"],
     });
   }
   if (parameters.anchors !== undefined && networkType === "inmemory") {
@@ -166,8 +166,8 @@ export function ceramicWarnings(network: CeramicSection, { parameters }: Ceramic
   if (isPublic(network) && casApiUrl === undefined) {
     problems.push({
       path: "network.networkType",
-      rule: `the peers ask the public anchor service of ${networkType}, which they have to reach.`,
-      fix: ["make sure that they can", anchorService],
+      rule: `the peers use the public anchor service of ${networkType}, which must be reachable.`,
+      fix: ["make sure that the peers can reach it", anchorService],
     });
   }
   if (isPublic(network) && casApiUrl !== undefined && ethRpcUrl === undefined) {

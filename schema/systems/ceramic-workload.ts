@@ -29,30 +29,30 @@ export type DocumentShape = (typeof documentShapes)[number];
 export const ceramicParameters = z
   .strictObject({
     authors: z.int().min(1).max(10_000).default(10).meta({
-      description: "Writers of each worker; an operation takes a free one, or waits for one.",
+      description: "Writers per worker; each operation uses an idle writer or waits for one.",
       unit: "authors",
     }),
     did: z
       .enum(["author", "shared"])
       .default("author")
-      .meta({ description: "Who signs: each author with a key of its own, or all with the network's admin key." }),
+      .meta({ description: "Signing key: a separate key for each author, or the network's admin key for all." }),
     shapes: z
       .array(z.enum(documentShapes))
       .min(1)
       .max(3)
       .default(["small", "large"])
-      .meta({ description: "Shapes of documents; one is drawn for each operation.", examples: [["small"]] }),
+      .meta({ description: "Document shapes; each operation picks one at random.", examples: [["small"]] }),
     model: z
       .enum(["shared", "author"])
       .default("shared")
-      .meta({ description: "Whether all documents of a shape are of one model, or each author has its own." }),
+      .meta({ description: "Whether all documents of a shape share one model, or each author has a separate model." }),
     documents: z.int().min(0).max(100).default(1).meta({
-      description: "Documents that each author has of each shape before the load begins.",
+      description: "Documents to create per author and shape before the load starts.",
       unit: "documents",
     }),
     peers: z.enum(["spread", "worker", "first"]).default("spread").meta({
       description:
-        "Peer an author talks to: authors spread over all, all of one worker at the peer of its number, or all at the first.",
+        "Which peer an author uses: authors are spread over all peers, each worker's authors use the peer with the worker's index, or all use the first peer.",
     }),
     anchors: z
       .strictObject({
@@ -61,16 +61,16 @@ export const ceramicParameters = z
           .min(0)
           .max(86_400)
           .meta({
-            description: "Longest time after the load until anchors are to be there.",
+            description: "Maximum time to wait for anchors after the load ends.",
             unit: "seconds",
             examples: [120],
           }),
       })
       .optional()
-      .meta({ description: "After the load, look whether a sample of the new documents is there and anchored." }),
+      .meta({ description: "After the load, verify that a sample of the new documents exists and is anchored." }),
   })
   .prefault({})
-  .meta({ description: "What authors write." });
+  .meta({ description: "Documents that authors write." });
 
 type Parameters = z.input<typeof ceramicParameters>;
 

@@ -51,8 +51,8 @@ export const ceramic = defineSystem({
   cpuLimit: cpuLimitOf,
   images: imagesOf,
   catchUp: {
-    text: "A js-ceramic peer hears of writes by pubsub, once, and does not ask for what it missed: that shows there when its stream changes again, or is read there for the first time since.",
-    fix: "Judge the members that stayed by replication.<ordinal>, write to the same documents again, or read them at that peer.",
+    text: "A js-ceramic peer is notified of each write once, over pubsub, and does not request writes that it missed. A missed write appears on that peer when its stream changes again or is next read there.",
+    fix: "Judge the members that stayed up with replication.<ordinal>, write to the same documents again, or read them from that peer.",
   },
   secrets: neededSecrets,
   problems: ceramicProblems,

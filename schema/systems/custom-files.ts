@@ -24,7 +24,7 @@ export function isProgram(content: FileContent): boolean {
 /** Files that are too large together. */
 export function sizeProblems(path: string, files: Files): Finding[] {
   const bytes = Object.values(files).reduce((sum, content) => sum + bytesOf(content).length, 0);
-  const rule = `the files have ${bytes} bytes together, and Kubernetes takes ${mostBytes}.`;
+  const rule = `the files total ${bytes} bytes, and the Kubernetes limit is ${mostBytes}.`;
   return bytes > mostBytes ? [{ path, rule, fix: "Put the largest into the image." }] : [];
 }
 
@@ -40,32 +40,32 @@ const obstacles: readonly {
   readonly rule: string;
   readonly fix: string;
 }[] = [
-  { isIn: (bytes) => bytes.length === 0, rule: "the file is empty.", fix: "Save its content, or leave it out." },
+  { isIn: (bytes) => bytes.length === 0, rule: "the file is empty.", fix: "Add its content, or remove it." },
   {
     isIn: (bytes) => beginsWith(bytes, 0xff, 0xfe) || beginsWith(bytes, 0xfe, 0xff),
     rule: "the file is in UTF-16, which few programs on Linux read.",
-    fix: "Save it again with the encoding UTF-8.",
+    fix: "Save it as UTF-8.",
   },
   {
     isIn: (bytes) => beginsWith(bytes, 0xef, 0xbb, 0xbf),
-    rule: "the file begins with a byte order mark, which scripts and many parsers take for text.",
-    fix: "Save it again with the encoding UTF-8 without BOM.",
+    rule: "the file starts with a byte order mark, which scripts and many parsers treat as text.",
+    fix: "Save it as UTF-8 without BOM.",
   },
   {
     isIn: (bytes) => bytes.includes("version https://git-lfs.github.com/spec/") && bytes.length < 1024,
-    rule: "the file only tells Git LFS where its content is.",
-    fix: "Fetch the content by `git lfs pull`.",
+    rule: "the file is a Git LFS pointer, not the content.",
+    fix: "Fetch the content with `git lfs pull`.",
   },
   {
     isIn: (bytes, path) =>
       bytes.includes("\r\n") && (beginsWith(bytes, 0x23, 0x21) || /(\.(sh|bash|env)|\/\.env)$/.test(path)),
-    rule: "the lines of this script end as on Windows; shells take the carriage return for part of the last word.",
-    fix: "Save it with the line ends of Unix (LF).",
+    rule: "this script has Windows line endings; shells treat the carriage return as part of the last word.",
+    fix: "Save it with Unix line endings (LF).",
   },
   {
     isIn: (bytes) => !isUtf8(bytes) && isWestern(bytes),
-    rule: "the file is a text in another encoding than UTF-8, such as Latin-1.",
-    fix: "Save it again with the encoding UTF-8, unless its program reads the other one.",
+    rule: "the file is text in an encoding other than UTF-8, such as Latin-1.",
+    fix: "Save it as UTF-8, unless the program expects the current encoding.",
   },
 ];
 

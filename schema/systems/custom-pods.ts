@@ -26,11 +26,11 @@ const secretValue = z.strictObject({
   key: z
     .string()
     .min(1)
-    .meta({ description: "Its key.", examples: ["token"] }),
+    .meta({ description: "Key in the Secret.", examples: ["token"] }),
 });
 
 const packageName = z.string().regex(/^[a-z0-9]+([.-][a-z0-9]+)*$/, {
-  error: "a package has a name of lower-case letters, digits, dots and dashes",
+  error: "a package name consists of lower-case letters, digits, dots and dashes",
 });
 const absolutePath = z.string().regex(/^\/[^:]*[^/:]$/, { error: "a path begins with / and ends with a name" });
 
@@ -43,12 +43,12 @@ export const image = z
     ],
     {
       error:
-        'an image is a reference, "registry.example/node:1.2", or made of a folder, {build: ./node}, or of packages, {packages: [etcd-server]}',
+        'an image is a reference, "registry.example/node:1.2", or is built from a folder, {build: ./node}, or from packages, {packages: [etcd-server]}',
     },
   )
   .meta({
     description:
-      "Image of the members: a reference; or one that is made here, of a folder with a Dockerfile or of packages of Debian or Ubuntu.",
+      "Member image: a reference, or an image that Orrery builds from a folder with a Dockerfile or from Debian or Ubuntu packages.",
     examples: ["quay.io/coreos/etcd:v3.4.23", { build: "./node" }, { packages: ["etcd-server"] }],
   });
 
@@ -63,7 +63,7 @@ export const programFields = {
     .min(1)
     .optional()
     .meta({
-      description: "Program and arguments in place of the image's own.",
+      description: "Command and arguments that override the image's own.",
       examples: [["etcd", "--name={name}"]],
     }),
   args: z
@@ -71,7 +71,7 @@ export const programFields = {
     .optional()
     .meta({
       description:
-        "Arguments. {name}, {host} and {ordinal} are the pod's own; {members.map(m, m.host).join(',')} names all.",
+        "Arguments. {name}, {host} and {ordinal} refer to the current pod; {members.map(m, m.host).join(',')} lists all members.",
       examples: [["--id={ordinal}"]],
     }),
 };
@@ -86,7 +86,7 @@ export const podFields = {
   ...programFields,
   env: environment.default({}).meta({
     description:
-      "Environment variables: texts with the same values in braces, or keys of Secrets of the cluster. One without a value is not set.",
+      "Environment variables: strings with the same placeholders as the arguments, or keys of Secrets in the cluster. A variable without a value is not set.",
     examples: [{ NODE_ID: "{ordinal}", TOKEN: { secret: "default/node", key: "token" } }],
   }),
   files: z
@@ -94,63 +94,66 @@ export const podFields = {
     .default({})
     .meta({
       description:
-        "Files by their paths in the container: texts as they stand here, `!file <path>` for a file beside the experiment, or bytes in base64.",
+        "Files by container path: literal text, `!file <path>` for a file relative to the experiment, or base64-encoded bytes.",
       examples: [{ "/etc/node.conf": "port=8080" }],
     }),
   ports: z
     .record(z.string().regex(/^[a-z]([a-z0-9-]{0,13}[a-z0-9])?$/), z.int().min(1).max(65_535))
-    .refine((ports) => Object.keys(ports).length > 0, { error: "name at least the port that takes operations" })
+    .refine((ports) => Object.keys(ports).length > 0, { error: "name at least the port that receives operations" })
     .meta({
-      description: "TCP ports by name; operations go to the first one.",
+      description: "TCP ports by name; operations use the first one.",
       examples: [{ http: 8080, peer: 9000 }],
     }),
   volume: z
     .strictObject({
-      path: absolutePath.meta({ description: "Where the container has it.", examples: ["/data"] }),
-      storage: sizeSchema({ min: "1Mi", max: "1Ti" }).prefault("1Gi").meta({ description: "Its size." }),
+      path: absolutePath.meta({ description: "Mount path in the container.", examples: ["/data"] }),
+      storage: sizeSchema({ min: "1Mi", max: "1Ti" }).prefault("1Gi").meta({ description: "Size of the volume." }),
     })
     .optional()
     .meta({
-      description: "A volume for each member; without it data is gone when a pod is.",
+      description: "A persistent volume for each member; without one, data is lost when the pod is deleted.",
       examples: [{ path: "/data" }],
     }),
   cpu: cpuSchema({ min: "10m", max: "64" })
     .prefault("250m")
-    .meta({ description: "CPU requested by each member; it may use twice that." }),
+    .meta({ description: "CPU request of each member; the limit is twice the request." }),
   memory: sizeSchema({ min: "8Mi", max: "256Gi" })
     .prefault("256Mi")
-    .meta({ description: "Memory requested by, and limit of, each member." }),
+    .meta({ description: "Memory request and limit of each member." }),
   runAsUser: z
     .int()
     .min(0)
     .max(2 ** 31 - 1)
     .optional()
-    .meta({ description: "User id of the program, for images that need a certain one; 0 is root." }),
+    .meta({ description: "User ID to run as, for images that need a specific one; 0 is root." }),
   readOnlyRootFilesystem: z
     .boolean()
     .default(true)
-    .meta({ description: "false lets the program write anywhere, not only to /tmp and its volume." }),
+    .meta({ description: "Set to false to let the program write anywhere, not only to /tmp and its volume." }),
   ready: z
     .strictObject({
       get: z
         .string()
         .startsWith("/")
-        .meta({ description: "Path that a member answers without an error once it serves.", examples: ["/health"] }),
-      port: z.string().optional().meta({ description: "Port by its name in `ports`; else the first one." }),
+        .meta({
+          description: "HTTP path that responds without an error once the member is ready.",
+          examples: ["/health"],
+        }),
+      port: z.string().optional().meta({ description: "Name of a port in `ports`. Default: the first port." }),
     })
     .optional()
     .meta({
-      description: "How a member says that it serves; else its first port takes connections.",
+      description: "Readiness check. By default, a member is ready when its first port accepts connections.",
       examples: [{ get: "/health" }],
     }),
   metrics: z
     .strictObject({
-      port: z.string().optional().meta({ description: "Port by its name in `ports`; else the first one." }),
-      path: z.string().startsWith("/").default("/metrics").meta({ description: "Path that answers with them." }),
+      port: z.string().optional().meta({ description: "Name of a port in `ports`. Default: the first port." }),
+      path: z.string().startsWith("/").default("/metrics").meta({ description: "HTTP path that serves the metrics." }),
     })
     .optional()
     .meta({
-      description: "Where the program has metrics in the format of Prometheus, for objectives and charts.",
+      description: "Endpoint where the program exposes Prometheus metrics, for objectives and charts.",
       examples: [{ port: "http", path: "/metrics" }],
     }),
 };

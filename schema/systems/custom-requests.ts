@@ -18,36 +18,39 @@ const request = {
   ...(Object.fromEntries(
     methods.map((method) => [
       method,
-      path.optional().meta({ description: `Path that is asked by ${method.toUpperCase()}.`, examples: ["/kv/{key}"] }),
+      path.optional().meta({ description: `Path for a ${method.toUpperCase()} request.`, examples: ["/kv/{key}"] }),
     ]),
   ) as Record<(typeof methods)[number], z.ZodOptional<typeof path>>),
   call: z
     .string()
-    .regex(/^[A-Za-z_]\w*$/, { error: "a function has a name of letters, digits and _" })
+    .regex(/^[A-Za-z_]\w*$/, { error: "a function name consists of letters, digits and _" })
     .optional()
-    .meta({ description: "Function of `network.connector` that is called, for what is not HTTP.", examples: ["get"] }),
+    .meta({
+      description: "Function of `network.connector` to call, for protocols other than HTTP.",
+      examples: ["get"],
+    }),
   port: z
     .string()
     .optional()
-    .meta({ description: "Port by its name in `ports`; else the first one.", examples: ["http"] }),
+    .meta({ description: "Name of a port in `ports`. Default: the first port.", examples: ["http"] }),
   headers: z
     .record(z.string().min(1), template)
     .default({})
     .meta({ description: "Headers.", examples: [{ "X-Consistency": "strong" }] }),
-  body: template.optional().meta({ description: "Body as a text.", examples: ["{value}"] }),
+  body: template.optional().meta({ description: "Body as plain text.", examples: ["{value}"] }),
   json: z
     .unknown()
     .transform(withoutBigints)
     .optional()
     .meta({
-      description: "Body as JSON; its texts may have values in braces. Numbers keep all their digits.",
+      description: "JSON body; its strings can contain placeholders in braces. Numbers keep all their digits.",
       examples: [{ key: "{key.base64()}" }],
       exactNumbers: true,
     }),
   form: z
     .record(z.string().min(1), template)
     .optional()
-    .meta({ description: "Body as the fields of an HTML form.", examples: [{ value: "{value}" }] }),
+    .meta({ description: "Body as HTML form fields.", examples: [{ value: "{value}" }] }),
 };
 
 /** Experiments in TypeScript write large integers as bigints, which JSON cannot hold. */
@@ -88,7 +91,7 @@ const ok = expressionField(answerLanguage, "bool")
   .optional()
   .meta({
     description:
-      "True for an answer that means success. Default: a status below 300 without a JSON-RPC or GraphQL error in the body.",
+      "Expression that is true for a successful response. Default: a status below 300 without a JSON-RPC or GraphQL error in the body.",
     examples: ["json.ok"],
   });
 
@@ -104,24 +107,30 @@ export const operationSchema = z
       .optional()
       .meta({
         description:
-          "Time without an answer after which the request is also sent to another member. With `never`, no second member gets a request that may have taken effect. Default: 1s, but only while the operation normally takes less than 500ms.",
+          "Time without a response after which the request is also sent to another member. With `never`, a request that may have taken effect is not sent to a second member. Default: 1s, but only while the operation normally takes less than 500ms.",
         examples: ["never", "3s"],
       }),
     writes: z
       .literal(true)
       .optional()
-      .meta({ description: "It gives {key} the value {value}. It may be sent more than once; see `resendAfter`." }),
-    deletes: z.literal(true).optional().meta({ description: "It removes {key}. It may be sent again, too." }),
+      .meta({ description: "The operation sets {key} to {value}. It may be sent more than once; see `resendAfter`." }),
+    deletes: z
+      .literal(true)
+      .optional()
+      .meta({ description: "The operation deletes {key}. It may also be sent more than once." }),
     reads: expressionField(answerLanguage, "string")
       .optional()
-      .meta({ description: "It reads {key}; this is the value in the answer.", examples: ["body", "json.value"] }),
-    absent: expressionField(answerLanguage, "bool")
-      .optional()
-      .meta({ description: "True for an answer that says that the key has no value; else status 404 does." }),
+      .meta({
+        description: "The operation reads {key}; this expression extracts the value from the response.",
+        examples: ["body", "json.value"],
+      }),
+    absent: expressionField(answerLanguage, "bool").optional().meta({
+      description: "Expression that is true if the response means that the key has no value. Default: status 404.",
+    }),
     mayBeStale: z
       .literal(true)
       .optional()
-      .meta({ description: "The value may be an old one: nobody promised the latest." }),
+      .meta({ description: "Allow stale reads: the operation does not guarantee the latest value." }),
   })
   .superRefine((written, context) => {
     checkRequest(written, context);
@@ -133,13 +142,13 @@ export const operationSchema = z
     const needed =
       effects.length === 0 || written.call !== undefined ? [] : written.writes ? ["key", "value"] : ["key"];
     for (const name of needed.filter((one) => !uses(written, one)))
-      add(`{${name}} does not stand in a request that ${effects[0]}`);
+      add(`{${name}} is not available in a request that ${effects[0]}`);
     for (const name of ["absent", "mayBeStale"] as const) {
       if (written[name] !== undefined && written.reads === undefined) add(`${name} is for operations that read`);
     }
   })
   .meta({
-    description: "A request that users send, and what it does.",
+    description: "A request that users send, and its effect.",
     examples: [{ get: "/kv/{key}", reads: "body" }],
   });
 
@@ -153,12 +162,15 @@ export const roleSchema = z
     ...request,
     leader: z.string().meta({
       description:
-        "True where the member that answers leads, or the id of the member that it takes for the leader; then `id` has its own.",
+        "Expression that is true if the responding member is the leader, or that returns the ID of the leader known to that member; the second form also needs `id`.",
       examples: ["json.isLeader", "json.leader"],
     }),
     id: expressionField(answerLanguage, "string")
       .optional()
-      .meta({ description: "The member's own id: a string or an integer.", examples: ["json.header.member_id"] }),
+      .meta({
+        description: "The responding member's own ID: a string or an integer.",
+        examples: ["json.header.member_id"],
+      }),
   })
   .superRefine((written, context) => {
     checkRequest(written, context);

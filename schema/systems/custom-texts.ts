@@ -53,7 +53,7 @@ function textsOf(section: string, { command = [], args = [], env }: PodSection):
 function withoutValue(section: string, name: string): Finding {
   const path = `${section}.env.${name}`;
   const fix = [
-    { [path]: new Sample("", '"" for an empty text') },
+    { [path]: new Sample("", '"" for an empty string') },
     `take it from your shell, as docker compose does: --set ${path}="$${name}"`,
   ];
   return { path, rule: "it has no value, so the program does not get this variable.", fix };
@@ -73,19 +73,17 @@ function warningsFor({ path, text, isScript }: ProgramText): Finding[] {
       shown(text.replaceAll(ownValue, "{$1}"), "for that"),
       shown(text.replaceAll(ownValue, "$${{$1}}"), "for a variable of the program"),
     ];
-    findings.push({ path, rule: `${own} is a value of this experiment.`, fix });
+    findings.push({ path, rule: `${own} is a placeholder of this experiment.`, fix });
   }
   const escaped = text.replaceAll(processId, "$$$$$$$$");
   if (escaped !== text) {
     const fix = shown(escaped, "for both");
-    findings.push({ path, rule: "Kubernetes makes one $ of $$.", fix });
+    findings.push({ path, rule: "Kubernetes replaces $$ with $.", fix });
   }
   const [unread, name = ""] = variable.exec(text.replaceAll(ownValue, ""))?.filter((part) => part !== undefined) ?? [];
   if (unread !== undefined && !isScript) {
-    const fix =
-      `Write $(${name}) for a variable of env, or say the value: --set ${path}=<value>. ` +
-      `If the program itself fills it in, write $${unread}.`;
-    findings.push({ path, rule: `the program gets ${unread} as it stands, since no shell reads this text.`, fix });
+    const fix = `Write $(${name}) for a variable from env, or set the value: --set ${path}=<value>. If the program expands it itself, write $${unread}.`;
+    findings.push({ path, rule: `the program gets ${unread} literally, because no shell expands this text.`, fix });
   }
   return findings;
 }

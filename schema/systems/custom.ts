@@ -28,36 +28,35 @@ const network = z
       .record(groupName, z.strictObject({ ...podFields, image: image.optional(), replicas }))
       .default({})
       .meta({
-        description:
-          "Pods beside the members, such as bootnodes; users send them nothing. Their image is the members' by default.",
+        description: "Auxiliary pods, such as bootnodes, that receive no load. They use the members' image by default.",
         examples: [{ bootnode: { replicas: 1, args: ["--bootnode"], ports: { peer: 9000 } } }],
       }),
     role: roleSchema.optional().meta({
-      description: "The request that tells who leads; without it there is no leader.",
+      description: "Request that identifies the leader; without it, the network has no leader.",
       examples: [{ get: "/status", leader: "json.isLeader" }],
     }),
     connector: z.string().min(1).optional().meta({
       description:
-        "Text of a module in JavaScript or TypeScript that asks members in their own language: `connector: !file redis.ts` takes it from a file beside the experiment. docs/custom.md says what is in it.",
+        "Source of a JavaScript or TypeScript module that calls members over their own protocol. `connector: !file redis.ts` reads it from a file relative to the experiment. See docs/custom.md for its interface.",
     }),
     operations: z
       .record(operationName, operationSchema)
       .refine((operations) => Object.keys(operations).length > 0, { error: "describe at least one operation" })
       .meta({
-        description: "What users can ask of the network, by name.",
+        description: "Operations that users can send to the network, by name.",
         examples: [{ get: { get: "/kv/{key}", reads: "body" } }],
       }),
     nodeSelectorTerms,
     links: networkLinks,
   })
-  .meta({ description: "Members that run an image of yours." });
+  .meta({ description: "Members that run your own image." });
 
 type Section = z.output<typeof network>;
 
 /** Any program in an image: network, operations and roles are described in the experiment file itself. */
 export const custom = defineSystem({
   system: "custom",
-  title: "Network of one's own",
+  title: "Custom network",
   roles: ["leader", "follower", "member"],
   operations: [],
   writes: [],
@@ -80,7 +79,7 @@ export const custom = defineSystem({
     ...programFields,
     image: image.optional(),
     env: environment.optional().meta({
-      description: "Variables that are added to those of the section, or take their place.",
+      description: "Environment variables that extend or override those of the section.",
       examples: [{ LOG_LEVEL: "debug" }],
     }),
   }),
@@ -104,7 +103,7 @@ export const custom = defineSystem({
   parameters: z
     .strictObject({
       keys: z.int().min(1).max(1_000_000).default(100).meta({
-        description: "Distinct keys of each worker; workers never share keys.",
+        description: "Number of distinct keys per worker; workers never share keys.",
         unit: "keys",
       }),
       valueSize: valueSizeSchema("32B"),
@@ -187,6 +186,6 @@ const callProblems = (section: Section): Finding[] =>
     .filter(([, one]) => one?.call !== undefined && section.connector === undefined)
     .map(([place]) => ({
       path: `network.${place}.call`,
-      rule: "there is no connector that has this function.",
-      fix: "Write connector: !file <module> into the section network.",
+      rule: "no connector provides this function.",
+      fix: "Add connector: !file <module> to the network section.",
     }));

@@ -16,11 +16,11 @@ const fleet = z.strictObject({
   name: z
     .string()
     .regex(/^[a-z]([a-z0-9-]{0,18}[a-z0-9])?$/, "is not a name of up to 20 lower-case letters, digits and hyphens")
-    .meta({ description: "Name of the fleet, in results and in the names of its pods.", examples: ["default"] }),
-  count: z.int().min(1).max(100).meta({ description: "Members of the fleet.", unit: "pods" }),
+    .meta({ description: "Name of the fleet, used in results and pod names.", examples: ["default"] }),
+  count: z.int().min(1).max(100).meta({ description: "Number of members in the fleet.", unit: "pods" }),
   client: z.enum(clients).default("default").meta({
     description:
-      "How its members publish and look up: the usual way; optimistic provide, which does not wait for the last peers; the accelerated client, which knows every peer; or js-libp2p in the place of go-libp2p, which gets at least 192Mi of memory.",
+      "How the fleet's members publish and look up records: the standard client; optimistic provide, which does not wait for the last peers; the accelerated client, which knows every peer; or js-libp2p instead of go-libp2p, which gets at least 192Mi of memory.",
   }),
 });
 
@@ -108,43 +108,44 @@ export const dht = defineSystem({
         .min(1)
         .max(8)
         .default([...fleets])
-        .meta({ description: "Groups of members that are configured alike; all are in one network." }),
+        .meta({ description: "Groups of identically configured members; all groups form one network." }),
       bucketSize: z.int().min(2).max(100).default(20).meta({
-        description: "Members that hold each record, and entries of each bucket of a routing table (k).",
+        description: "Number of members that hold each record, and size of each routing table bucket (k).",
         unit: "members",
       }),
       concurrency: z.int().min(1).max(32).default(10).meta({
-        description: "Members that a lookup asks at a time (alpha).",
+        description: "Number of members that a lookup queries concurrently (alpha).",
         unit: "members",
       }),
       cpu: cpuSchema({ min: "10m", max: "16" }).prefault("20m").meta({
-        description: "CPU requested by each member; it may use a core, or more if it requests more.",
+        description: "CPU request of each member; the limit is one core, or more if the request is higher.",
       }),
       memory: sizeSchema({ min: "64Mi", max: "16Gi" })
         .prefault("96Mi")
-        .meta({ description: "Memory requested by, and limit of, each member." }),
+        .meta({ description: "Memory request and limit of each member." }),
       storage: sizeSchema({ min: "128Mi", max: "1Ti" })
         .prefault("1Gi")
-        .meta({ description: "Volume of the database with members and measurements." }),
+        .meta({ description: "Volume for the database of members and measurements." }),
       image: z.string().min(1).optional().meta({
         description:
-          "Image of the members instead of the one built here, but not of those with the client js; it has to serve the same HTTP interface.",
+          "Member image to use instead of the one that Orrery builds, except for members with the js client; it must serve the same HTTP interface.",
       }),
       nodeSelectorTerms,
       links: networkLinks,
     })
-    .meta({ description: "A Kademlia DHT over libp2p, its members in fleets." }),
+    .meta({ description: "A Kademlia DHT over libp2p, with members grouped into fleets." }),
   parameters: z
     .strictObject({
       valueSize: sizeSchema({ min: "32B", max: "64Ki" })
         .prefault("1Ki")
-        .meta({ description: "Size of the content that each record is of." }),
+        .meta({ description: "Size of the content that each record refers to." }),
       settle: durationSchema({ min: "0s", max: "10m" }).prefault("500ms").meta({
-        description: "Time between publishing a record and looking it up; a published record may still be on its way.",
+        description:
+          "Delay between publishing a record and looking it up; a published record may still be propagating.",
       }),
     })
     .prefault({})
-    .meta({ description: "What the driver publishes." }),
+    .meta({ description: "Records that the driver publishes." }),
   /** Measurements that still wait for the database. */
   timeAroundLoad: () => ({ beforeMs: 30_000, afterMs: 60_000 }),
   members: ({ fleets }) => membersOf(fleets),
@@ -159,8 +160,8 @@ export const dht = defineSystem({
   problems: networkProblems,
   loadProblems: (_network, load) => loadProblems(load),
   catchUp: {
-    text: "A member that was away has no records any more: they come back when they are published again.",
-    fix: "Records live on the other members that hold them; a larger bucketSize gives each record more of these.",
+    text: "A member that was down has lost its records; they return when they are published again.",
+    fix: "Records remain on the other members that hold them; a larger bucketSize stores each record on more members.",
   },
 });
 
@@ -191,7 +192,7 @@ function networkProblems({ fleets, bucketSize }: Section): Finding[] {
       members <= bucketSize &&
       fleets.some(({ client }) => client === "optprov") && {
         path: "network.bucketSize",
-        rule: `optprov knows the size of the network only from lookups that find ${bucketSize} other members, and each has ${members - 1}.`,
+        rule: `optprov can estimate the network size only from lookups that find ${bucketSize} other members, and each member has only ${members - 1}.`,
         fix:
           members === 2
             ? { "network.bucketSize": 2, "network.fleets[0].count": orMore(3) }
@@ -209,12 +210,12 @@ const loadProblems = ({ operations, arrival, workers }: Load): Finding[] =>
     },
     "rate" in arrival && {
       path: "workload.arrival",
-      rule: "a rate would count published records alone, and all other members look each of them up.",
+      rule: "a rate would count only published records, although all other members also look up each record.",
       fix: { "workload.arrival": { users: 1, thinkTime: "250ms" } },
     },
     workers > 1 && {
       path: "workload.workers",
-      rule: `${workers} workers would publish in turns of their own, and disturb each other's lookups.`,
+      rule: `${workers} workers would publish independently and disturb each other's lookups.`,
       fix: { "workload.workers": 1 },
     },
   );

@@ -71,31 +71,31 @@ export const kv = defineSystem({
       system: z.literal("kv"),
       replicas: z.int().min(kvMembers.least).max(kvMembers.most).default(3).meta({
         description:
-          "Members of the consensus group; odd counts tolerate more for their size. It can change while they serve.",
+          "Number of members in the consensus group; odd counts give the best fault tolerance for their size. It can change while the network is serving.",
         unit: "pods",
       }),
       storage: sizeSchema({ min: "64Mi", max: "1Ti" }).prefault("1Gi").meta({
-        description: "Volume of each member; keys and values should take two fifths of it at most.",
+        description: "Volume size of each member; keys and values should use at most two fifths of it.",
       }),
       cpu: cpuSchema({ min: "50m", max: "64" }).prefault("250m").meta({
-        description: "CPU requested by each member; it may use twice that.",
+        description: "CPU request of each member; the limit is twice the request.",
       }),
       memory: sizeSchema({ min: "64Mi", max: "256Gi" })
         .prefault("256Mi")
-        .meta({ description: "Memory requested by, and limit of, each member." }),
+        .meta({ description: "Memory request and limit of each member." }),
       image: z
         .string()
         .min(1)
         .optional()
         .meta({
-          description: "Image of the members instead of the one built here.",
+          description: "Member image to use instead of the one that Orrery builds.",
           examples: ["registry.example/kv@sha256:…"],
         }),
       electionTimeout: durationSchema({ min: "50ms", max: "60s" })
         .prefault("500ms")
-        .meta({ description: "Silence after which another member tries to lead." }),
+        .meta({ description: "Time without contact from the leader after which another member starts an election." }),
       snapshotEvery: z.int().min(5).max(10_000_000).default(10_000).meta({
-        description: "Decided entries between two snapshots; the log before one is trimmed.",
+        description: "Number of decided entries between snapshots; the log before a snapshot is trimmed.",
         unit: "entries",
       }),
       nodeSelectorTerms,
@@ -109,12 +109,12 @@ export const kv = defineSystem({
         .min(1)
         .max(10_000_000)
         .default(1_000)
-        .meta({ description: "Distinct keys of each worker; workers never share keys.", unit: "keys" }),
+        .meta({ description: "Number of distinct keys per worker; workers never share keys.", unit: "keys" }),
       valueSize: valueSizeSchema("128B"),
       distribution: keyDistribution,
     })
     .prefault({})
-    .meta({ description: "What the driver reads and writes." }),
+    .meta({ description: "Data that the driver reads and writes." }),
   members: ({ replicas }) => replicas,
   resizable: { ...kvMembers, to: (network, replicas) => ({ ...network, replicas }) },
   holders: ({ replicas }) => ({ leader: 1, follower: replicas - 1 }),
@@ -161,7 +161,7 @@ function storageWarnings(
   return [
     {
       path: "network.storage",
-      rule: `about ${written} values of ${formatBytes(valueSize)} would be written and take ${mebibytes(bytes)}; a volume of ${formatBytes(storage)} has room for ${mebibytes(room)} of them, if a member that was away is to receive a copy.`,
+      rule: `about ${written} values of ${formatBytes(valueSize)} would be written and take ${mebibytes(bytes)}; a volume of ${formatBytes(storage)} can hold only ${mebibytes(room)} if a member that was down must receive a copy.`,
       fix: [
         { "network.storage": orMore(mebibytes(3 * bytes)) },
         ...(fewerKeys > 0 ? [{ "workload.parameters.keys": orLess(fewerKeys) }] : []),

@@ -54,26 +54,32 @@ export const mesh = defineSystem({
   network: z
     .strictObject({
       system: z.literal("mesh"),
-      peers: z.int().min(2).max(200).default(20).meta({ description: "Peers that share the document.", unit: "pods" }),
+      peers: z
+        .int()
+        .min(2)
+        .max(200)
+        .default(20)
+        .meta({ description: "Number of peers that share the document.", unit: "pods" }),
       graph: z.enum(graphs).default("random").meta({
         description:
-          "Who is connected to whom. full: all with all. ring, star: as the names say. tree: no circles. random: at random, all in one piece. local: newcomers join the neighbourhood of a peer.",
+          "Topology. full: every pair of peers is connected. ring, star: as named. tree: no cycles. random: a connected random graph. local: each new peer joins the neighborhood of an existing peer.",
       }),
       degree: z.int().min(2).max(100).default(4).meta({
-        description: "Most links of a peer in a tree or a random graph.",
+        description: "Maximum number of links per peer in a tree or random graph.",
         unit: "links",
       }),
       cpu: cpuSchema({ min: "1m", max: "4" }).prefault("10m").meta({
-        description: "CPU requested by each peer; it may use a core, or more if it requests more.",
+        description: "CPU request of each peer; the limit is one core, or more if the request is higher.",
       }),
       memory: sizeSchema({ min: "16Mi", max: "4Gi" })
         .prefault("32Mi")
-        .meta({ description: "Memory requested by, and limit of, each peer." }),
+        .meta({ description: "Memory request and limit of each peer." }),
       image: z.string().min(1).optional().meta({
-        description: "Image of the peers instead of the one built here; nodes/mesh/README.md has what it must do.",
+        description:
+          "Peer image to use instead of the one that Orrery builds; see nodes/mesh/README.md for the requirements.",
       }),
       secret: secretPath.optional().meta({
-        description: "Secret whose keys such an image finds as files in /etc/mesh, a licence for example.",
+        description: "Secret to mount as files in /etc/mesh for a custom image, for example a license.",
         examples: ["default/ditto"],
       }),
       nodeSelectorTerms,
@@ -83,18 +89,17 @@ export const mesh = defineSystem({
   parameters: z
     .strictObject({
       interval: durationSchema({ min: "100ms", max: "10m" }).prefault("1s").meta({
-        description: "Each peer writes once in this time, by a schedule that is fixed before the load.",
+        description: "Interval at which each peer writes, on a schedule that is fixed before the load starts.",
       }),
-      valueSize: sizeSchema({ min: "1B", max: "64Ki" })
-        .prefault("64B")
-        .meta({ description: "Size of what a peer writes." }),
+      valueSize: sizeSchema({ min: "1B", max: "64Ki" }).prefault("64B").meta({ description: "Size of each write." }),
       entries: z.int().min(0).max(10_000).default(200).meta({
-        description: "Entries of the same size that nobody changes, as a document in use has them.",
+        description:
+          "Number of additional entries of the same size that never change, to model a document that is already in use.",
         unit: "entries",
       }),
     })
     .prefault({})
-    .meta({ description: "What peers write of their own accord; the operations come on top of it." }),
+    .meta({ description: "Background writes that peers make on their own, in addition to the operations." }),
   /** All peers get the plan before, and tell what they measured afterwards. */
   timeAroundLoad: () => ({ beforeMs: 60_000, afterMs: 60_000 }),
   members: ({ peers }) => peers,
@@ -115,11 +120,15 @@ export const mesh = defineSystem({
   problems: ({ graph, peers, image, secret }) =>
     found(
       graph === "ring" &&
-        peers < 3 && { path: "network.graph", rule: "two peers make no ring.", fix: { "network.peers": orMore(3) } },
+        peers < 3 && {
+          path: "network.graph",
+          rule: "a ring needs more than two peers.",
+          fix: { "network.peers": orMore(3) },
+        },
       secret !== undefined &&
         image === undefined && {
           path: "network.secret",
-          rule: "the peers that are built here read no Secret.",
+          rule: "the built-in peer image does not read a Secret.",
           fix: [{ "network.secret": null }, { "network.image": "registry.example/peer:1" }],
         },
     ),
@@ -130,15 +139,15 @@ export const mesh = defineSystem({
         ? [
             {
               path: `faults[${index}].kind`,
-              rule: "all peers are connected with each other, so none can get other neighbours.",
+              rule: "all peers are connected to each other, so no peer can get different neighbors.",
               fix: { "network.peers": 20, "network.graph": "random" },
             },
           ]
         : [],
     ),
   catchUp: {
-    text: "A peer that was killed has nothing any more; its neighbours send it the whole document.",
-    fix: "Documents are in memory only. A peer that is cut off or paused keeps its own and gets what it missed.",
+    text: "A peer that was killed has lost its data; its neighbors send it the whole document.",
+    fix: "Documents are in memory only. A peer that is partitioned or paused keeps its document and receives the updates that it missed.",
   },
 });
 
@@ -172,7 +181,7 @@ function trafficProblems(network: Shape, { parameters: { interval } }: Load<{ re
   return [
     {
       path: "workload.parameters.interval",
-      rule: `with ${graph} connections between ${peers} peers, ${perSecond} updates a second would be passed on.`,
+      rule: `with ${graph} connections between ${peers} peers, ${perSecond} updates per second would be forwarded.`,
       fix: [
         { "workload.parameters.interval": orMore(`${Math.ceil((peers * perWrite * 1000) / mostUpdatesPerSecond)}ms`) },
         ...(graph === "tree" ? [] : [{ "network.graph": "tree" }]),
@@ -200,7 +209,7 @@ function documentProblems(
   return [
     {
       path: "workload.parameters.valueSize",
-      rule: `a document of ${formatBytes(document)} would be more than a peer can take over from its neighbours.`,
+      rule: `a document of ${formatBytes(document)} would be too large for a peer to receive from its neighbors.`,
       fix: [
         { "workload.parameters.valueSize": `${Math.floor(most / (entries + peers))}B` },
         ...(document > longestDocument ? [] : [{ "network.memory": enough }]),

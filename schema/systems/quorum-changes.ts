@@ -11,8 +11,8 @@ export function changeProblems({ consensus, nodes }: Network, deployed: readonly
   return [
     {
       path: "network.nodes",
-      rule: `${validators.length} validators are deployed, and with only ${staying} of them the chain would halt for good.`,
-      fix: `Write nodes: ${needed} first, and fewer once the others are voted out, some minutes later.`,
+      rule: `${validators.length} validators are deployed, and with only ${staying} of them the chain would halt permanently.`,
+      fix: `Write nodes: ${needed} first, and reduce it further a few minutes later, once the others are voted out.`,
     },
   ];
 }

@@ -39,7 +39,7 @@ export function gasProblems(gasLimit: number, { operations, parameters }: Load<{
   return [
     {
       path: "network.gasLimit",
-      rule: `${operation} of ${formatBytes(valueSize)} takes up to ${gas} gas, and a block has ${gasLimit}, so every one would be refused.`,
+      rule: `${operation} of ${formatBytes(valueSize)} needs up to ${gas} gas, and the block gas limit is ${gasLimit}, so every transaction would be rejected.`,
       fix: [
         { "network.gasLimit": orMore(gas) },
         { "workload.parameters.valueSize": orLess(`${bytesWithin(gasLimit)}B`) },

@@ -32,7 +32,7 @@ const maxWei = 2n ** 256n;
 const weiSchema = z
   .string()
   .regex(/^\d{1,78}( ether)?$/, {
-    error: (issue) => `${JSON.stringify(issue.input)} is no balance in wei or ether`,
+    error: (issue) => `${JSON.stringify(issue.input)} is not a balance in wei or ether`,
   })
   .refine((text) => weiOf(text) < maxWei, { error: "a balance has at most 256 bits" });
 
@@ -47,39 +47,39 @@ export const quorumNetwork = z
   .strictObject({
     system: z.literal("quorum"),
     client: z.enum(clients).default("goquorum").meta({
-      description: "Program of the nodes; geth supports clique only.",
+      description: "Ethereum client that the nodes run; geth supports only clique.",
     }),
-    consensus: z.enum(consensuses).default("qbft").meta({ description: "How nodes agree on blocks." }),
+    consensus: z.enum(consensuses).default("qbft").meta({ description: "Consensus algorithm." }),
     nodes: z.int().min(1).max(100).default(4).meta({
-      description: "Nodes of the network, the bootnode not counted. It may grow while the chain goes on.",
+      description: "Number of nodes, excluding the bootnode. It can be increased while the chain is running.",
       unit: "pods",
     }),
     validators: z.int().min(1).max(100).optional().meta({
       description:
-        "Nodes that make blocks, counted from the first; the others observe. All when absent. More are voted in.",
+        "Number of nodes that produce blocks, counted from the first node; the others are observers. Default: all nodes. Additional validators are voted in.",
       unit: "pods",
     }),
     bootnode: z.boolean().optional().meta({
       description:
-        "A bootnode through which nodes discover each other; by default there is one except with raft, whose nodes have a list of each other, unless `addresses` names it.",
+        "Deploy a bootnode for peer discovery. Enabled by default, except with raft (whose nodes have a static peer list) unless `addresses` includes the bootnode.",
     }),
     privacy: z.enum(privacies).default("none").meta({
-      description: "Private transactions, and the interface their managers speak.",
+      description: "Enables private transactions and selects the interface of the transaction managers.",
     }),
     manager: z.enum(managers).default("auto").meta({
       description:
-        "What the managers are: Tessera itself, or a stand-in with the same interface; auto is Tessera with privacy: tessera where images can be pulled.",
+        "Transaction manager: the real Tessera, or a stub with the same interface; auto uses Tessera with privacy: tessera if images can be pulled.",
     }),
-    chainId: z.int().min(1).max(4_294_967_295).default(1337).meta({ description: "Chain id and network id." }),
+    chainId: z.int().min(1).max(4_294_967_295).default(1337).meta({ description: "Chain ID and network ID." }),
     blockPeriod: durationSchema({ min: "50ms", max: "1h" })
       .prefault("1s")
-      .meta({ description: "Time between two blocks; whole seconds, except with raft.", unit: "duration" }),
+      .meta({ description: "Time between blocks; must be whole seconds, except with raft.", unit: "duration" }),
     gasLimit: z.int().min(5_000_000).max(9_000_000_000_000_000).default(480_000_000).meta({
       description: "Gas limit of every block.",
       unit: "gas",
     }),
     accounts: z.int().min(1).max(1024).default(64).meta({
-      description: "Accounts of the drivers, each with a billion ether in the first block.",
+      description: "Number of driver accounts, each funded with a billion ether in the genesis block.",
       unit: "accounts",
     }),
     allocations: z
@@ -88,7 +88,8 @@ export const quorumNetwork = z
           address: z
             .string()
             .regex(/^0x[0-9a-fA-F]{40}$/, {
-              error: (issue) => `${JSON.stringify(issue.input)} is no address, which has 0x and 40 hexadecimal digits`,
+              error: (issue) =>
+                `${JSON.stringify(issue.input)} is not an address: expected 0x and 40 hexadecimal digits`,
             })
             .meta({ description: "Account.", examples: ["0x00000000000000000000000000000000000000aa"] }),
           balance: weiSchema.meta({ description: "In wei, or with a unit.", examples: ["5 ether"] }),
@@ -96,19 +97,19 @@ export const quorumNetwork = z
       )
       .max(1024)
       .default([])
-      .meta({ description: "Further accounts with a balance in the first block." }),
+      .meta({ description: "Additional accounts to fund in the genesis block." }),
     layout: z.enum(layouts).default("one-set").meta({
-      description: "One StatefulSet of all nodes, or one for each node, with a claim of its own.",
+      description: "One StatefulSet for all nodes, or one StatefulSet and claim per node.",
     }),
     volumes: z
       .strictObject({
         path: z
           .string()
           .regex(/^(\/[A-Za-z0-9._-]+)+$/, {
-            error: (issue) => `${JSON.stringify(issue.input)} is no absolute path of a folder`,
+            error: (issue) => `${JSON.stringify(issue.input)} is not an absolute folder path`,
           })
           .meta({
-            description: "Node n has the folder qdata_<n> below it, from 1, which must be there.",
+            description: "Base path. Node n (counted from 1) uses the subfolder qdata_<n>, which must exist.",
             examples: ["/data"],
           }),
         hosts: z
@@ -116,30 +117,31 @@ export const quorumNetwork = z
           .min(1)
           .max(maxSets)
           .meta({
-            description: "Kubernetes nodes the folders are on; node n's is on the n-th, in turn.",
+            description:
+              "Kubernetes nodes that hold the folders, assigned to the network's nodes in round-robin order.",
             examples: [["minikube"]],
           }),
       })
       .optional()
       .meta({
         description:
-          "Volumes of the network's own instead of the cluster's storage, with layout: set-per-node: a folder for each node, which is kept.",
+          "Use host folders instead of the cluster's storage, with layout: set-per-node. Each node has one folder, which is retained.",
       }),
     storage: sizeSchema({ min: "64Mi", max: "1Ti" })
       .prefault("1Gi")
-      .meta({ description: "Volume of each node.", unit: "size", examples: ["1Gi"] }),
+      .meta({ description: "Volume size of each node.", unit: "size", examples: ["1Gi"] }),
     cpu: cpuSchema({ min: "20m", max: "64" })
       .prefault("100m")
-      .meta({ description: "CPU requested by each node; it may use ten times that.", unit: "cores" }),
+      .meta({ description: "CPU request of each node; the limit is ten times the request.", unit: "cores" }),
     memory: sizeSchema({ min: "256Mi", max: "256Gi" })
       .prefault("384Mi")
-      .meta({ description: "Memory requested by, and limit of, each node.", unit: "size", examples: ["384Mi"] }),
+      .meta({ description: "Memory request and limit of each node.", unit: "size", examples: ["384Mi"] }),
     image: z
       .string()
       .min(1)
       .optional()
       .meta({
-        description: "Image with the programs geth and bootnode, instead of the one built here.",
+        description: "Image with the geth and bootnode programs, to use instead of the one that Orrery builds.",
         examples: ["docker.io/quorumengineering/quorum:22.7.4"],
       }),
     addresses: z
@@ -147,19 +149,20 @@ export const quorumNetwork = z
         bootnode: z
           .ipv4()
           .optional()
-          .meta({ description: "Of the bootnode's Service.", examples: ["10.96.0.100"] }),
+          .meta({ description: "Address of the bootnode's Service.", examples: ["10.96.0.100"] }),
         nodes: z
           .ipv4()
           .optional()
-          .meta({ description: "Of the nodes' Service.", examples: ["10.96.0.99"] }),
+          .meta({ description: "Address of the nodes' Service.", examples: ["10.96.0.99"] }),
       })
       .default({})
-      .meta({ description: "Fixed addresses out of the cluster's range for Services; DNS names do without." }),
+      .meta({ description: "Fixed addresses from the cluster's Service range; not needed with DNS names." }),
     racecourse: racecourseSchema.optional(),
     nodeSelectorTerms,
     links: networkLinks,
     deterministic: z.boolean().default(false).meta({
-      description: "Derive all keys from the experiment's seed instead of the stack's secret: for tests, never safe.",
+      description:
+        "Derive all keys from the experiment's seed instead of the stack's secret. Insecure; for tests only.",
     }),
   })
   .meta({ description: "An Ethereum network of GoQuorum or geth nodes." });

@@ -29,13 +29,13 @@ export const faultProblems = (
       kind === "wipe" &&
         layout === "set-per-node" && {
           path: `faults[${index}]`,
-          rule: "nodes that have a StatefulSet each do not get new volumes by themselves.",
+          rule: "nodes that each have their own StatefulSet do not get new volumes automatically.",
           fix,
         },
       kind === "power" &&
         volumes !== undefined && {
           path: `faults[${index}]`,
-          rule: "the nodes' volumes are folders, which have no power to lose.",
+          rule: "the nodes' volumes are host folders, which do not support power faults.",
           fix,
         },
     );
@@ -49,18 +49,18 @@ export function networkProblems(section: Network): Finding[] {
     ...found(
       carried === undefined && {
         path: "network.consensus",
-        rule: `${client} has no ${consensus}.`,
+        rule: `${client} does not support ${consensus}.`,
         fix: [{ "network.client": "goquorum" }, ...Object.keys(known).map((one) => ({ "network.consensus": one }))],
       },
       carried?.includes(privacy) === false && {
         path: "network.privacy",
-        rule: `${client} with ${consensus} carries no private transactions.`,
+        rule: `${client} with ${consensus} does not support private transactions.`,
         fix: [{ "network.privacy": "none" }, { "network.client": "goquorum", "network.consensus": "qbft" }],
       },
       manager === "tessera" &&
         privacy !== "tessera" && {
           path: "network.manager",
-          rule: `Tessera does not carry private transactions with privacy: ${privacy}.`,
+          rule: `Tessera does not support private transactions with privacy: ${privacy}.`,
           fix: [
             ...(carried?.includes("tessera") === true ? [{ "network.privacy": "tessera" }] : []),
             { "network.manager": null },
@@ -69,7 +69,7 @@ export function networkProblems(section: Network): Finding[] {
       volumes !== undefined &&
         layout !== "set-per-node" && {
           path: "network.volumes",
-          rule: "one StatefulSet of all nodes has claims of the cluster's storage only.",
+          rule: "a single StatefulSet for all nodes can only use the cluster's storage.",
           fix: [
             { "network.layout": "set-per-node", ...(nodes > maxSets ? { "network.nodes": maxSets } : {}) },
             { "network.volumes": null },
@@ -79,13 +79,13 @@ export function networkProblems(section: Network): Finding[] {
       client === "goquorum" &&
         chainId === 1 && {
           path: "network.chainId",
-          rule: "goquorum takes every transaction that is signed for chain 1 for a private one.",
+          rule: "goquorum treats every transaction signed for chain 1 as private.",
           fix: { "network.chainId": new Sample(1337, "any other number, such as 1337") },
         },
       layout === "set-per-node" &&
         nodes > maxSets && {
           path: "network.layout",
-          rule: `${nodes} nodes would be as many StatefulSets and claims.`,
+          rule: `${nodes} nodes would need as many StatefulSets and claims.`,
           fix: [
             { "network.nodes": orLess(maxSets) },
             ...(volumes === undefined ? [{ "network.layout": "one-set" }] : []),
@@ -94,7 +94,7 @@ export function networkProblems(section: Network): Finding[] {
       validators !== undefined &&
         validators > nodes && {
           path: "network.validators",
-          rule: `${validators} validators cannot be among ${nodes} nodes, so no majority of them would ever meet.`,
+          rule: `${validators} validators are more than the ${nodes} nodes, so they could never form a majority.`,
           fix: { "network.validators": upTo(1, nodes) },
         },
       consensus === "raft" &&
@@ -113,7 +113,7 @@ export function networkProblems(section: Network): Finding[] {
       consensus !== "raft" &&
         blockPeriod % 1000 !== 0 && {
           path: "network.blockPeriod",
-          rule: `${consensus} counts whole seconds, not ${blockPeriod} ms.`,
+          rule: `${consensus} needs whole seconds, not ${blockPeriod} ms.`,
           fix: { "network.blockPeriod": `${Math.ceil(blockPeriod / 1000)}s` },
         },
     ),
@@ -129,7 +129,7 @@ function addressProblems(section: Network): Finding[] {
     bootnode !== undefined &&
       !hasBootnode(section) && {
         path: "network.addresses.bootnode",
-        rule: "there is no bootnode that could have an address.",
+        rule: "there is no bootnode to assign an address to.",
         fix: [{ "network.addresses.bootnode": null }, { "network.bootnode": true }],
       },
     bootnode !== undefined &&
@@ -163,7 +163,7 @@ export function loadProblems(section: Network, load: Load<{ valueSize: number }>
       privacy === "none" &&
         operations.private_transfer !== undefined && {
           path: "workload.operations.private_transfer",
-          rule: "the network carries no private transactions.",
+          rule: "private transactions are not enabled on this network.",
           fix: [
             { ...others, "network.privacy": "constellation" },
             isOnly ? { "workload.operations": { transfer: 1 } } : { "workload.operations.private_transfer": null },
@@ -171,13 +171,13 @@ export function loadProblems(section: Network, load: Load<{ valueSize: number }>
         },
       accounts < workers && {
         path: "network.accounts",
-        rule: `${accounts} accounts are too few for ${workers} workers, each of which needs one of its own.`,
+        rule: `${accounts} accounts are too few for ${workers} workers; each worker needs its own account.`,
         fix: [{ "network.accounts": orMore(workers) }, { "workload.workers": orLess(accounts) }],
       },
       needsContract !== undefined &&
         blockPeriod > longestMs && {
           path: "network.blockPeriod",
-          rule: `${needsContract} needs a contract, which has to be in a block ${contractLimitMs / 1000} s after the drivers have started.`,
+          rule: `${needsContract} needs a contract, which must be in a block within ${contractLimitMs / 1000} s after the drivers start.`,
           fix: { "network.blockPeriod": orLess(`${longestMs / 1000}s`) },
         },
     ),
@@ -193,8 +193,8 @@ export function quorumWarnings(section: Network, { operations, timeout }: Load):
   return found(
     deterministic && {
       path: "network.deterministic",
-      rule: "every key can be derived by anybody who knows the seed.",
-      fix: [{ "network.deterministic": null }, "keep it for a test"],
+      rule: "anyone who knows the seed can derive every key.",
+      fix: [{ "network.deterministic": null }, "use it only for tests"],
     },
     count > 1 &&
       quorumOf(consensus, count) === count && {
@@ -209,7 +209,7 @@ export function quorumWarnings(section: Network, { operations, timeout }: Load):
     waits !== undefined &&
       timeout <= blockPeriod && {
         path: "workload.timeout",
-        rule: `${waits} is given up after ${timeout} ms, and there is a block every ${blockPeriod} ms only, so many may fail.`,
+        rule: `${waits} times out after ${timeout} ms, and blocks are ${blockPeriod} ms apart, so many operations may fail.`,
         fix: { "workload.timeout": orMore(`${2 * blockPeriod}ms`) },
       },
   );

@@ -8,30 +8,31 @@ export const racecoursePage = { name: "racecourse", port: 3000, setting: "raceco
 export const racecourseSchema = z
   .strictObject({
     replicas: z.int().min(1).max(9).default(1).meta({
-      description: "Pods that serve the page; all show and play the same race.",
+      description: "Number of pods that serve the page; all of them show and play the same race.",
       unit: "pods",
     }),
     players: z.int().min(1).max(32).default(4).meta({ description: "Players to choose from.", unit: "accounts" }),
     host: z
       .string()
       .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/, {
-        error: "a host name is lower-case labels joined by dots",
+        error: "a host name consists of lower-case labels separated by dots",
       })
       .max(200)
       .optional()
       .meta({
-        description: "Host name the page is served under; every name that leads to the ingress when absent.",
+        description: "Host name to serve the page on. Default: any name that resolves to the ingress.",
         examples: ["racecourse.example.org"],
       }),
     tls: z
       .strictObject({
         secret: z
           .string()
-          .regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, { error: "no name of a Secret" })
+          .regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, { error: "not a valid Secret name" })
           .max(253)
           .optional()
           .meta({
-            description: "Secret in the experiment's namespace with certificate and key; the controller's when absent.",
+            description:
+              "Secret in the experiment's namespace with the certificate and key. Default: the ingress controller's certificate.",
             examples: ["racecourse-tls"],
           }),
       })
@@ -48,7 +49,7 @@ export function racecourseProblems(section: RacecourseSection | undefined): Find
     ? [
         {
           path: "network.racecourse.tls",
-          rule: "a certificate is for a host, and none is named.",
+          rule: "a certificate needs a host, and none is set.",
           fix: [{ "network.racecourse.host": "race.example.org" }, { "network.racecourse.tls": null }],
         },
       ]

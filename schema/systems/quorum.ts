@@ -12,17 +12,17 @@ import { defineSystem } from "./system.ts";
 const referenceSchema = z
   .strictObject({
     transfers: z.int().min(100).max(20_000).default(2_000).meta({
-      description: "Transfers of each window.",
+      description: "Number of transfers per window.",
       unit: "transfers",
     }),
     pairs: z.int().min(1).max(20).default(4).meta({
-      description: "Windows of each of the two; fewer where the nodes are slow.",
+      description: "Number of windows for each of the two senders; fewer if the nodes are slow.",
       unit: "windows",
     }),
   })
   .meta({
     description:
-      "Before the load, one worker sends transfers as fast as the nodes take them, in turns with a raw sender that has signed them before: metrics reference_ratio and reference_rate.",
+      "Before the load, one worker sends transfers as fast as the nodes accept them, alternating with a raw sender of pre-signed transfers. Produces the metrics reference_ratio and reference_rate.",
   });
 
 /** A chain of blocks that nodes agree on, with private transactions and a web app if asked for. */
@@ -46,7 +46,7 @@ export const quorum = defineSystem({
       merge: "sum",
       expected: {
         min: 0.8,
-        fix: "Rates near that are the driver's limit, not the network's: give the driver more CPU, or share the load among more workers.",
+        fix: "Rates near that value are limited by the driver, not the network: give the driver more CPU, or spread the load over more workers.",
       },
     },
   },
@@ -61,7 +61,7 @@ export const quorum = defineSystem({
       reference: referenceSchema.optional(),
     })
     .prefault({})
-    .meta({ description: "What the driver reads and writes." }),
+    .meta({ description: "Data that the driver reads and writes." }),
   timeAroundLoad: ({ reference }) => ({ beforeMs: reference === undefined ? 0 : referenceLimitMs, afterMs: 0 }),
   series: quorumSeries,
   pages: [racecoursePage],

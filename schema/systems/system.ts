@@ -31,13 +31,13 @@ export const nodeSelectorTerms = z
   .array(z.strictObject({ matchExpressions: z.array(selectorRequirement).min(1) }))
   .max(16)
   .default([])
-  .meta({ description: "Nodes that pods of the experiment may run on; one of the terms has to fit." });
+  .meta({ description: "Nodes that the experiment's pods may run on; a node must match at least one term." });
 
 /** The parameter `distribution` of systems whose operations choose keys. */
 export const keyDistribution = z
   .enum(["uniform", "zipfian"])
   .default("uniform")
-  .meta({ description: "How keys are chosen; zipfian with exponent 0.99, as in YCSB." });
+  .meta({ description: "Key distribution; zipfian uses exponent 0.99, as in YCSB." });
 
 /** `<namespace>/<name>` of a Secret of the user's. */
 export const secretPath = z.string().regex(/^[a-z0-9-]+\/[a-z0-9.-]+$/, {

@@ -135,7 +135,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     await writeFile(file, larger.replace("accounts: 8", "accounts: 8, chainId: 4242"));
     const refused = await orrery(["up", file], env);
     expect(refused.code, refused.stderr).toBe(3);
-    expect(refused.stderr).toMatch(/network\.chainId: .* made with 1337 and cannot be used with 4242/);
+    expect(refused.stderr).toMatch(/network\.chainId: .* created with 1337 and cannot be used with 4242/);
     await writeFile(file, larger);
     const grown = await orrery(["up", file], env);
     expect(grown.code, grown.stderr).toBe(0);

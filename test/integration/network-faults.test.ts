@@ -169,7 +169,7 @@ describe("resources of Chaos Mesh", () => {
 
   test("what an API server refuses is an error with its reason, and leaves nothing", async () => {
     const wrong = shapeOf({ kind: "delay", delay: 5, jitter: -1, inOrder: false });
-    await expect(chaosMesh.put(0, links, wrong)).rejects.toThrow(/answers 422 .*spec\.delay\.jitter/);
+    await expect(chaosMesh.put(0, links, wrong)).rejects.toThrow(/returned 422 .*spec\.delay\.jitter/);
     expect(await present()).toEqual([]);
   });
 });

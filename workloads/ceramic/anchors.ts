@@ -54,7 +54,7 @@ export async function measureAnchors(
     return { bad_anchors: nothing, anchored_ratio: nothing };
   }
   const { sampled, unread, anchored, pending, failed } = await lookAtAnchors(created, peers, options);
-  const note = `of ${sampled} new documents ${anchored} were anchored, ${pending} were waiting for it, ${failed} had failed and ${unread} could not be read.`;
+  const note = `of ${sampled} new documents, ${anchored} were anchored, ${pending} were pending, ${failed} had failed and ${unread} could not be read.`;
   return { bad_anchors: { value: unread + failed, note }, anchored_ratio: { part: anchored, of: sampled } };
 }
 

@@ -47,7 +47,7 @@ export class BlockOperations {
     }
     if (operations.recon_event !== undefined) {
       await mapLimited(peers, (peer) =>
-        retryUntil(place, `${peer.endpoint.pod} does not take an interest`, (limitMs) =>
+        retryUntil(place, `${peer.endpoint.pod} did not accept an interest`, (limitMs) =>
           peer.interest(self.#model(), { limitMs }),
         ),
       );

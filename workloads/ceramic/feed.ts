@@ -73,7 +73,7 @@ export async function followDocuments(
     const path = `/api/v0/feed/aggregation/documents?after=${feed.cursor ?? first}`;
     const answer = await client.request({ method: "GET", path, signal: either });
     if (answer.statusCode !== 200) {
-      throw new Error(`GET ${path} was answered ${answer.statusCode} ${(await answer.body.text()).slice(0, 200)}`);
+      throw new Error(`GET ${path} returned ${answer.statusCode} ${(await answer.body.text()).slice(0, 200)}`);
     }
     const reader = new DocumentReader(feed, order, openedUs(answer.headers.date));
     for await (const chunk of answer.body) {
@@ -84,7 +84,7 @@ export async function followDocuments(
         void showLog(feed, order, state, either).catch((error: unknown) => ended.abort(error)); // the rest goes on
       }
     }
-    throw new Error("the feed broke off");
+    throw new Error("the feed was interrupted");
   } catch (error) {
     throw ended.signal.aborted && ended.signal.reason instanceof Error ? ended.signal.reason : error;
   } finally {

@@ -31,7 +31,9 @@ export class IpfsPeer {
   constructor(endpoint: Endpoint) {
     const url = endpoint.attributes?.ipfs;
     if (url === undefined) {
-      throw new Error(`the network gives no IPFS RPC of ${endpoint.pod}; ipfs and recon operations need it`);
+      throw new Error(
+        `the network exposes no IPFS RPC endpoint for ${endpoint.pod}; ipfs and recon operations need it`,
+      );
     }
     this.endpoint = endpoint;
     this.#client = new MemberClient(endpoint, { url });
@@ -50,7 +52,7 @@ export class IpfsPeer {
     const { Key } = reply.value;
     return Key === block.cid.toString()
       ? { ok: true, value: Key }
-      : { ok: false, code: "other_block", why: `it is called ${Key} and not ${block.cid}` };
+      : { ok: false, code: "other_block", why: `its CID is ${Key}, expected ${block.cid}` };
   }
 
   /** Gets a block, from wherever it is, and compares it. */

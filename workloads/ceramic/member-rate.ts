@@ -28,7 +28,7 @@ export async function measureMemberRate(
     const [first, last] = [before[index], after[index]];
     if (first?.events === undefined || last?.events === undefined || last.atMs === first.atMs) {
       const when = first?.events === undefined ? "before" : "after";
-      return { member_rate: { problem: `${pod} did not say how many events it held ${when} the measure phase` } };
+      return { member_rate: { problem: `${pod} did not report how many events it held ${when} the measure phase` } };
     }
     members[ordinal] = (Math.max(0, last.events - first.events) * 1000) / (last.atMs - first.atMs);
   }

@@ -11,7 +11,7 @@ const limitMs = 5_000;
  */
 export async function storedEvents({ pod, attributes }: Endpoint): Promise<number> {
   if (attributes?.metrics === undefined) {
-    throw new Error(`the network does not say where the metrics of ${pod} are`);
+    throw new Error(`the network exposes no metrics endpoint for ${pod}`);
   }
   const answer = await fetch(attributes.metrics, { signal: AbortSignal.timeout(limitMs) });
   return countIn(await answer.text());

@@ -39,7 +39,7 @@ const pauseMs = 500;
  */
 export async function readSecret(credentials: string | undefined): Promise<Uint8Array> {
   if (credentials === undefined) {
-    throw new Error("the network gives no credentials; those of a Ceramic network hold admin-seed");
+    throw new Error("the network provides no credentials; a Ceramic network must provide admin-seed");
   }
   const text = (await readFile(join(credentials, "admin-seed"), "utf8")).trim();
   if (!/^[0-9a-f]{64}$/i.test(text)) {
@@ -91,7 +91,7 @@ async function makeModels(place: SetupPlace, signer: Signer, owner: string): Pro
   const models: Models = {};
   for (const shape of parameters.shapes) {
     const genesis = modelGenesis(signer, modelDefinition(`orrery-${shape}-${spec.run}-${owner}`, shape));
-    await retryUntil(place, `a model could not be made at ${peer.endpoint.pod}`, (limitMs) =>
+    await retryUntil(place, `a model could not be created at ${peer.endpoint.pod}`, (limitMs) =>
       peer.create(streamTypes.model, genesis, { limitMs }),
     );
     models[shape] = streamId(streamTypes.model, genesis.cid);
@@ -107,7 +107,7 @@ async function indexEverywhere(place: SetupPlace, models: readonly Models[]): Pr
     })),
   );
   await mapLimited(place.peers, (peer) =>
-    retryUntil(place, `${peer.endpoint.pod} does not come to index the models`, (limitMs) =>
+    retryUntil(place, `${peer.endpoint.pod} did not index the models`, (limitMs) =>
       peer.index(wanted, place.admin, { limitMs }),
     ),
   );
@@ -120,8 +120,10 @@ async function makeDocuments(place: SetupPlace, author: Author): Promise<void> {
     for (let index = 0; index < parameters.documents; index += 1) {
       const name = `${spec.run}/${worker}/${author.index}/${shape}/${index}`;
       const { document, genesis } = newDocument(author, shape, { index, name, random });
-      const value = await retryUntil(place, `a document could not be made at ${author.peer.endpoint.pod}`, (limitMs) =>
-        author.peer.create(streamTypes.document, genesis, { limitMs }),
+      const value = await retryUntil(
+        place,
+        `a document could not be created at ${author.peer.endpoint.pod}`,
+        (limitMs) => author.peer.create(streamTypes.document, genesis, { limitMs }),
       );
       author.documents.push({ ...document, state: value });
     }

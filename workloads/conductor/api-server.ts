@@ -14,7 +14,7 @@ const accountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
 export async function inCluster(environment: NodeJS.ProcessEnv): Promise<KubernetesAccess> {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = environment;
   if (host === undefined || port === undefined) {
-    throw new Error("KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set; the conductor runs in a pod");
+    throw new Error("KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set; the conductor must run in a pod");
   }
   const address = host.includes(":") ? `[${host}]` : host;
   const ca = await readFile(`${accountFolder}/ca.crt`, "utf8");

@@ -31,7 +31,7 @@ export function commandEnd(
       resolve({ output: output.trim(), ...(failure === undefined ? {} : { failure }) });
       socket.close();
     };
-    const limit = setTimeout(() => end(`no end within ${limitMs} ms`), limitMs);
+    const limit = setTimeout(() => end(`it did not finish within ${limitMs} ms`), limitMs);
     socket.addEventListener("open", () => {
       opened = true;
     });

@@ -86,7 +86,7 @@ export class EventWatch {
     this.#listeners.add(listener);
     const look = async () => {
       match();
-      return isWritten ? undefined : (failure ?? "no member wrote the line that it waited for");
+      return isWritten ? undefined : (failure ?? "no member logged the line that it waited for");
     };
     return [look, () => this.#listeners.delete(listener)];
   }
@@ -104,7 +104,7 @@ export class EventWatch {
       const found = values.length === 0 ? "had no value" : `was ${Math.max(...values)}`;
       return `it waited for more than ${above}, and ${promql} ${found}`;
     } catch (error) {
-      return `it waited for ${promql}, and Prometheus could not be asked: ${messageOf(error)}`;
+      return `it waited for ${promql}, and Prometheus could not be queried: ${messageOf(error)}`;
     }
   }
 }

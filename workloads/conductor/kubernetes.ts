@@ -347,7 +347,7 @@ const strategicMerge = "application/strategic-merge-patch+json";
 
 function json({ status, text }: Answer, what: string): unknown {
   if (status >= 300) {
-    throw new Error(`the API server answers ${status} to ${what}: ${text.slice(0, 300)}`);
+    throw new Error(`the API server returned ${status} for ${what}: ${text.slice(0, 300)}`);
   }
   return JSON.parse(text);
 }

@@ -55,7 +55,7 @@ export function followMembers(
       await store.finish(logFile);
       return problem === undefined ? {} : { problem };
     } catch (error) {
-      return { problem: `they could not be kept: ${messageOf(error)}` };
+      return { problem: `they could not be stored: ${messageOf(error)}` };
     }
   };
 }
@@ -76,9 +76,9 @@ export class MemberLogs {
     const earlier = statSync(dependencies.file, { throwIfNoEntry: false });
     this.#bytes = earlier?.size ?? 0;
     // Even if the file is empty, members may have written lines while no conductor was running.
-    if (earlier !== undefined) this.#miss("the conductor was started again while the run lasted");
+    if (earlier !== undefined) this.#miss("the conductor restarted during the run");
     this.#output = createWriteStream(dependencies.file, { flags: "a", flush: true });
-    this.#output.on("error", (error) => this.#miss(`they could not be kept: ${messageOf(error)}`));
+    this.#output.on("error", (error) => this.#miss(`they could not be stored: ${messageOf(error)}`));
     this.#watching = this.#watch(fromMs);
   }
 

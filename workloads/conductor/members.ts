@@ -65,7 +65,7 @@ export class Members {
         this.#trouble = null;
       } catch (error) {
         if (this.#trouble !== messageOf(error))
-          log("warn", "the members do not change yet", { reason: messageOf(error) });
+          log("warn", "the membership change is delayed", { reason: messageOf(error) });
         this.#trouble = messageOf(error);
       }
       await Promise.race([this.#poke.promise, sleep(isBusy ? busyPollMs : idlePollMs, undefined, { ref: false })]);
@@ -98,7 +98,7 @@ export class Members {
       throw new Refused(409, `there are ${replicas} members already: ${members.join(", ")}`);
     }
     if (!isSettled && replicas !== desired && replicas !== members.length) {
-      const text = `a change from ${members.length} to ${desired} members is under way; wait for it, or ask for ${members.length} to give it up`;
+      const text = `a change from ${members.length} to ${desired} members is in progress; wait for it, or request ${members.length} to cancel it`;
       throw new Refused(409, text);
     }
     this.#refused = null;
@@ -113,7 +113,7 @@ export class Members {
     if (scale.replicas === 0) {
       this.#settledAt = 0;
       this.#refuse(
-        `StatefulSet ${this.#network.set} is scaled to 0, so nobody serves; the data stays. Scale it up again`,
+        `StatefulSet ${this.#network.set} is scaled to 0, so no member is serving; the data is kept. Scale it up again`,
       );
       return false;
     }
@@ -128,7 +128,7 @@ export class Members {
     const step = nextStep({ scale: scale.replicas, desired, group, isStuck });
     switch (step.do) {
       case "scale":
-        log("info", "the number of pods follows the members", { from: scale.replicas, to: step.to, desired });
+        log("info", "scaling the pods to match the membership", { from: scale.replicas, to: step.to, desired });
         await this.#setScale(scale, step.to, desired);
         break;
       case "resize":
@@ -137,7 +137,7 @@ export class Members {
       case "nothing":
         await this.#record(group);
         this.#settledAt = scale.replicas;
-        log("info", "the network has its members", { members: group.members });
+        log("info", "the network has the desired members", { members: group.members });
         break;
       case "wait":
         break;
@@ -153,7 +153,7 @@ export class Members {
       this.#refused = null;
       return desired;
     } catch (error) {
-      this.#refuse(`${messageOf(error)}; there will be ${group.members.length} again`);
+      this.#refuse(`${messageOf(error)}; reverting to ${group.members.length} members`);
       return group.members.length;
     }
   }
@@ -161,7 +161,7 @@ export class Members {
   async #resize({ members }: Group, replicas: number): Promise<void> {
     const { resize } = await this.#dependencies.connector(this.#network.system);
     await resize?.(this.#endpointsOf(members), replicas);
-    log("info", "the members have agreed to change", { from: members.length, to: replicas });
+    log("info", "the members have agreed to the membership change", { from: members.length, to: replicas });
   }
 
   /** Sets the scale, and records the desired number where it differs. A crash in between changes neither. */
@@ -234,7 +234,7 @@ export class Members {
 }
 
 const unserved = (group: Group | undefined): string =>
-  group === undefined ? "no member answers" : `no majority of the members ${group.members.join(", ")} serves`;
+  group === undefined ? "no member answers" : `no majority of the members ${group.members.join(", ")} is serving`;
 
 const changeOf = (change: Group["change"]): MembersState["change"] =>
   change && { members: [...change.members], waitsFor: change.waitsFor };

@@ -7,10 +7,10 @@ type Sample = readonly [labels: Readonly<Record<string, string | number>>, value
 const seconds = (ms: number | null): number | null => (ms === null ? null : ms / 1000);
 const ofWorkers: readonly [name: string, type: string, help: string, of: (progress: Progress) => number | null][] = [
   ["offered_total", "counter", "Operations due.", ({ offered }) => offered],
-  ["completed_total", "counter", "Operations ended.", ({ completed }) => completed],
+  ["completed_total", "counter", "Operations completed.", ({ completed }) => completed],
   ["failed_total", "counter", "Operations that failed.", ({ failed }) => failed],
   ["in_flight", "gauge", "Operations in flight.", ({ inFlight }) => inFlight],
-  ["rate", "gauge", "Operations ended in the last second.", ({ ratePerSecond }) => ratePerSecond],
+  ["rate", "gauge", "Operations completed in the last second.", ({ ratePerSecond }) => ratePerSecond],
   ["latency_p99_seconds", "gauge", "p99 latency of the last second.", ({ p99Ms }) => seconds(p99Ms)],
 ];
 
@@ -31,7 +31,7 @@ export function metricsText(runs: readonly Run[]): string {
       "Runs by state.",
       states.map(([state, found]): Sample => [{ state }, found.length]),
     ),
-    section("orrery_fault_applied", "gauge", "Whether a fault is proved applied.", applied),
+    section("orrery_fault_applied", "gauge", "Whether a fault is verified as applied.", applied),
     ...ofWorkers.map(([name, type, help, of]) => {
       const samples = reports.flatMap(({ labels, progress }): Sample[] => {
         const value = of(progress);

@@ -36,6 +36,6 @@ export class Outgrown {
     const known = JSON.parse((await this.#kubernetes.configMapValue(namespace, dataRecordName, outgrownKey)) ?? "{}");
     const outgrown = { ...known, ...Object.fromEntries(before.map((earlier) => [earlier, version])) };
     await this.#kubernetes.changeConfigMap(namespace, dataRecordName, { [outgrownKey]: JSON.stringify(outgrown) });
-    log("info", "earlier versions cannot use the data any more", { version, before });
+    log("info", "earlier versions can no longer use the data", { version, before });
   }
 }

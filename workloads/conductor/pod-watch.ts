@@ -62,7 +62,7 @@ export class PodWatch {
         for await (const { pod, isDeleted } of changes) await this.#note([pod], isDeleted);
       } catch (error) {
         if (signal.aborted) return;
-        log("warn", "the pods of the network are looked at anew", { reason: messageOf(error) });
+        log("warn", "restarting the watch on the network's pods", { reason: messageOf(error) });
         await sleep(retryMs, undefined, { signal }).catch(() => undefined); // only the end of the run rejects it
       }
     }

@@ -135,7 +135,7 @@ function troubleOf({ name, state, lastState }: z.output<typeof containerStatus>)
   const { reason = "", message } = state?.waiting ?? {};
   if (!lastingReasons.includes(reason)) return null;
   const end = lastState?.terminated;
-  const ended = end && `it ended with exit code ${end.exitCode}`;
+  const ended = end && `it exited with code ${end.exitCode}`;
   return `container ${name} does not start: ${[reason, ended ?? message].filter(Boolean).join(", ")}`;
 }
 

@@ -26,7 +26,7 @@ const get = (url: string | undefined, path: string, parameters: Record<string, s
 /** Returns the current values of an expression. */
 export async function instantValues(url: string | undefined, query: string): Promise<number[]> {
   const response = await get(url, "query", { query });
-  if (!response.ok) throw new Error(`it answered ${response.status}: ${(await response.text()).slice(0, 300)}`);
+  if (!response.ok) throw new Error(`it returned ${response.status}: ${(await response.text()).slice(0, 300)}`);
   const { data } = instantAnswer.parse(await response.json());
   const samples = data.resultType === "scalar" ? [data.result] : data.result.map(({ value }) => value);
   return samples.map(([, value]) => Number(value.replace("Inf", "Infinity")));

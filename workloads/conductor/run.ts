@@ -19,7 +19,7 @@ const startLeadWithLinksMs = 5_000;
 /** Once every worker is done, what a fault is still waiting for is waited for this long. */
 const faultGraceMs = 5_000;
 
-const brokenOff = "it was broken off";
+const brokenOff = "it was aborted";
 
 interface Seen {
   lastSeenAtMs: number | null;
@@ -64,7 +64,7 @@ export class Run {
   async join(index: number, who: { readonly pod: string; readonly node: string }, limitMs: number) {
     const worker = this.#worker(index);
     if (worker.pod !== null && worker.pod !== who.pod) {
-      throw new Refused(409, `worker ${index} is ${worker.pod} already; ${who.pod} cannot take its place`);
+      throw new Refused(409, `worker ${index} is already ${worker.pod}; ${who.pod} cannot replace it`);
     }
     this.#assertWanted();
     let started = this.#started.promise;
@@ -82,7 +82,7 @@ export class Run {
     this.#notice(index);
     const startAtMs = await Promise.race([started, sleep(limitMs)]);
     if (startAtMs === undefined && this.complete) {
-      throw new Refused(410, `run ${this.spec.run} was given up: ${this.#problem ?? "not every worker came"}`);
+      throw new Refused(410, `run ${this.spec.run} was abandoned: ${this.#problem ?? "not every worker joined"}`);
     }
     return startAtMs;
   }
@@ -97,7 +97,7 @@ export class Run {
   /** @throws Refused when the run is over and the file is not one it has, unchanged */
   assertOpenFor(path: string, kept: boolean): void {
     if (this.complete && !kept) {
-      throw new Refused(409, `run ${this.spec.run} is complete without ${path}; it comes too late`);
+      throw new Refused(409, `run ${this.spec.run} was completed without ${path}; the file arrived too late`);
     }
   }
 
@@ -135,7 +135,7 @@ export class Run {
     this.#state.stopped = true;
     this.#over.abort();
     await this.#save().catch((error: unknown) =>
-      log("error", "a conductor that is started again will go on with this run", {
+      log("error", "the conductor will resume this run after it restarts", {
         run: this.spec.run,
         error: messageOf(error),
       }),
@@ -206,7 +206,7 @@ export class Run {
     this.#state.startAtMs = startAtMs;
     await this.#save();
     if (this.#over.signal.aborted) return;
-    log("info", "every worker is there", { run: this.spec.run, startAtMs });
+    log("info", "all workers have joined", { run: this.spec.run, startAtMs });
     this.#begin(startAtMs);
   }
 
@@ -253,7 +253,7 @@ export class Run {
     ]);
     if (this.#faults === undefined && !this.complete) {
       const missing = this.#state.workers.flatMap(({ joinedAtMs }, index) => (joinedAtMs === null ? index : []));
-      log("error", "workers are missing at the barrier; the run is given up", { run: this.spec.run, missing });
+      log("error", "workers are missing at the barrier; the run is abandoned", { run: this.spec.run, missing });
       await this.#giveUp();
     }
   }
@@ -284,8 +284,8 @@ export class Run {
       await this.#save();
       log("info", "the run is complete", { run: this.spec.run });
     } catch (error) {
-      this.fail(`the run's results could not be kept: ${messageOf(error)}`);
-      log("error", "the run's results could not be kept", { run: this.spec.run, error: messageOf(error) });
+      this.fail(`the run's results could not be stored: ${messageOf(error)}`);
+      log("error", "the run's results could not be stored", { run: this.spec.run, error: messageOf(error) });
     }
   }
 
@@ -299,7 +299,10 @@ export class Run {
   #worker(index: number): WorkerState {
     const worker = this.#state.workers[index];
     if (worker === undefined) {
-      throw new Refused(404, `run ${this.spec.run} has ${this.spec.workers} workers, from 0; there is no ${index}`);
+      throw new Refused(
+        404,
+        `run ${this.spec.run} has ${this.spec.workers} workers, numbered from 0; there is no worker ${index}`,
+      );
     }
     return worker;
   }

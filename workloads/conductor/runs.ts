@@ -31,10 +31,10 @@ export class Runs {
       try {
         const run = await this.find(name);
         if (run !== undefined && !run.complete) {
-          log("info", "a run goes on", { run: name, state: run.status().state });
+          log("info", "resuming a run", { run: name, state: run.status().state });
         }
       } catch (error) {
-        log("error", "a run on the volume cannot be read; it is left alone", { run: name, error: messageOf(error) });
+        log("error", "a run on the volume cannot be read; skipping it", { run: name, error: messageOf(error) });
       }
     }
   }

@@ -71,7 +71,7 @@ export class ScheduledFaults {
     this.#pods = new PodWatch(spec.pods, state.pods, { ...dependencies, save: course.save });
     void this.#shapeLinks(startAtMs);
     this.done = this.#carryOut(startAtMs).catch((error: unknown) => {
-      course.fail(`its faults could not be carried out, or not be recorded: ${messageOf(error)}`);
+      course.fail(`its faults could not be injected or recorded: ${messageOf(error)}`);
       log("error", "faults failed", { run: spec.run, error: messageOf(error) });
     });
   }
@@ -88,7 +88,7 @@ export class ScheduledFaults {
     try {
       return await this.#links?.end();
     } catch (error) {
-      this.#course.fail(`the links between members could not be left as they were: ${messageOf(error)}`);
+      this.#course.fail(`the links between members could not be restored: ${messageOf(error)}`);
       return undefined;
     }
   }
@@ -136,7 +136,7 @@ export class ScheduledFaults {
     await this.#links
       ?.applyProfile()
       .catch((error: unknown) =>
-        log("error", "links could not be given their profile", { run: this.#spec.run, error: messageOf(error) }),
+        log("error", "the link profile could not be applied", { run: this.#spec.run, error: messageOf(error) }),
       );
   }
 
@@ -153,7 +153,7 @@ export class ScheduledFaults {
     try {
       await resizeTo(this.#spec.members, members, AbortSignal.timeout(restoreLimitMs));
     } catch (error) {
-      log("error", "the members are not as before the run", { run: this.#spec.run, error: messageOf(error) });
+      log("error", "the membership differs from that before the run", { run: this.#spec.run, error: messageOf(error) });
     }
   }
 }

@@ -58,7 +58,10 @@ export function createServer({
 
   const changing = (): Members => {
     if (members !== undefined) return members;
-    throw new Refused(400, "the members of this network cannot change while it serves; deploy it with others");
+    throw new Refused(
+      400,
+      "this network does not support membership changes while it is serving; redeploy it with the desired members",
+    );
   };
   app.get("/members", async (context) => context.json(await changing().state()));
   app.post("/members", async (context) => {
@@ -69,7 +72,7 @@ export function createServer({
   app.use(`${runPath}/*`, async (context, next) => {
     const name = context.req.param("run");
     if (!isRunToken(runKey, name, context.req.header(runTokenHeader))) {
-      return context.json({ error: `run ${name}: the header ${runTokenHeader} does not hold its token` }, 401);
+      return context.json({ error: `run ${name}: the header ${runTokenHeader} does not contain its token` }, 401);
     }
     const run = await runs.find(name);
     if (run === undefined) {
@@ -108,10 +111,10 @@ export function createServer({
     }
     if (error instanceof z.ZodError || error instanceof SyntaxError) {
       const problem = error instanceof z.ZodError ? z.prettifyError(error) : error.message;
-      return context.json({ error: `the body of ${context.req.path} is not as agreed: ${problem}` }, 400);
+      return context.json({ error: `the body of ${context.req.path} is invalid: ${problem}` }, 400);
     }
     if (isFull(error)) {
-      const problem = `the conductor's volume is full: ${messageOf(error)}. Free it, or give it more room (\`kubectl get pvc\`), then run again`;
+      const problem = `the conductor's volume is full: ${messageOf(error)}. Free some space or enlarge the volume (\`kubectl get pvc\`), then run again`;
       log("error", problem, { path: context.req.path });
       (context.var.run as Run | undefined)?.fail(problem);
       return context.json({ error: problem }, 507);
@@ -133,7 +136,7 @@ async function takeFile(context: RunContext): Promise<Response> {
   const path = `workers/${worker}/${context.req.param("name") ?? ""}`;
   const sha256 = context.req.header("x-orrery-sha256") ?? "";
   if (!digestPattern.test(sha256)) {
-    throw new Refused(400, `${path}: the header x-orrery-sha256 must hold the body's SHA-256, 64 hex digits`);
+    throw new Refused(400, `${path}: the header x-orrery-sha256 must contain the body's SHA-256, 64 hex digits`);
   }
   run.assertOpenFor(path, (await run.store.locate(path)) !== undefined);
   const body = context.req.raw.body as ReadableStream | null;

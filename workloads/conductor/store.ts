@@ -152,7 +152,7 @@ export class RunStore {
       }
       const kept = await sha256Of(target).catch(ifMissing);
       if (kept !== undefined && kept !== found) {
-        throw new Refused(409, `${path} is already kept with another content (sha256 ${kept})`);
+        throw new Refused(409, `${path} is already stored with different content (sha256 ${kept})`);
       }
       await rename(part, target);
       await syncFolder(dirname(target));
@@ -192,7 +192,10 @@ export class RunStore {
 
   #pathOf(path: string): string {
     if (path.split("/").some((step) => !/^[a-z0-9][a-z0-9._-]{0,63}$/.test(step)) || path.endsWith(partSuffix)) {
-      throw new Refused(400, `"${path}" is no path of a run's file: lower-case letters, digits, dots and dashes`);
+      throw new Refused(
+        400,
+        `"${path}" is not a valid path for a run file: use lower-case letters, digits, dots and dashes`,
+      );
     }
     return join(this.#folder, "files", path);
   }

@@ -88,7 +88,7 @@ export class ConductorClient {
         return joinReplySchema.parse(JSON.parse(reply.body)).startAtMs;
       }
       if (performance.now() >= endMs) {
-        throw new ConductorError("join: the other workers did not come in time");
+        throw new ConductorError("join: the other workers did not join in time");
       }
     }
   }
@@ -184,9 +184,9 @@ export class ConductorClient {
       }
       const text = `${reply.status}: ${reply.body.slice(0, 300)}`;
       if (reply.status < 500 || reply.status === insufficientStorage) {
-        throw new ConductorError(`${what}: the conductor answers ${text}`);
+        throw new ConductorError(`${what}: the conductor returned ${text}`);
       }
-      throw new Error(`it answers ${text}`);
+      throw new Error(`it returned ${text}`);
     });
   }
 
@@ -211,7 +211,7 @@ export class ConductorClient {
             { cause: error },
           );
         }
-        log("warn", "the conductor did not take a request; trying again", { what, attempt, error: messageOf(error) });
+        log("warn", "a request to the conductor failed; retrying", { what, attempt, error: messageOf(error) });
       }
       await sleep(retryPauseMs);
     }

@@ -46,6 +46,6 @@ export async function loadConformance(system: string): Promise<CheckServer> {
   const fileOf = (name: string) => new URL(`${name}/conformance${extname(import.meta.url)}`, folder);
   const known = readdirSync(folder).filter((name) => name !== "core" && existsSync(fileOf(name)));
   if (known.includes(system)) return (await import(fileOf(system).href)).checkServer;
-  const rule = `there are no rules for servers of the system "${system}".`;
-  throw new InputError([{ path: "system", rule, fix: `There are for ${known.join(", ")}.` }]);
+  const rule = `there are no conformance rules for the system "${system}".`;
+  throw new InputError([{ path: "system", rule, fix: `Rules exist for ${known.join(", ")}.` }]);
 }

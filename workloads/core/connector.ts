@@ -269,7 +269,7 @@ export interface ConnectorModule {
  */
 export async function loadConnector(system: string): Promise<ConnectorModule> {
   if (!/^[a-z][a-z0-9-]*$/.test(system)) {
-    throw new Error(`"${system}" is no system name; it names a folder of workloads/`);
+    throw new Error(`"${system}" is not a valid system name; it must name a folder in workloads/`);
   }
   const place = `workloads/${system}/connector.ts`;
   const file = new URL(`../${system}/connector${extname(import.meta.url)}`, import.meta.url).href;

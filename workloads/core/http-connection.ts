@@ -55,6 +55,6 @@ export class Connection {
     const first = !this.#attached;
     this.#attached = true;
     if (first) connected(null, this.#socket);
-    else connected(new Error("the connection is over"), null);
+    else connected(new Error("the connection is closed"), null);
   }
 }

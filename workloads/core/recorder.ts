@@ -207,7 +207,7 @@ export class Recorder implements LoadObserver {
   #of(operation: string): OperationRecord {
     const record = this.#records.get(operation);
     if (record === undefined) {
-      throw new Error(`operation "${operation}" is not one of this run`);
+      throw new Error(`operation "${operation}" is not part of this run`);
     }
     return record;
   }

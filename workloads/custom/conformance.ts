@@ -24,8 +24,8 @@ type Try = (key: string, value?: string) => Promise<string | null | undefined>;
 /** Holds a member against what an experiment says of it: each operation is tried, and has to do what it promises. */
 export const checkServer: CheckServer = async (address, progress, parameters) => {
   if (parameters === undefined) {
-    const rule = "a network of one's own is described by its experiment.";
-    throw new InputError([{ path: "system", rule, fix: "Name its file in place of the system." }]);
+    const rule = "a custom network is described by its experiment.";
+    throw new InputError([{ path: "system", rule, fix: "Pass the experiment file instead of the system name." }]);
   }
   const client = parametersSchema.parse(parameters);
   const limitMs = Math.max(leastLimitMs, Math.ceil(client.timeoutMs));
@@ -57,7 +57,7 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
   const rules: Record<string, () => Promise<void>> = {};
   const { role } = here;
   if (role !== undefined) {
-    rules["it tells who leads"] = async () => {
+    rules["it reports the leader"] = async () => {
       const answer = await withLimit(role, roleLimitMs)(endpoint, { key: "", value: "" });
       try {
         leaderIn(role)(answer);
@@ -72,18 +72,18 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
       }
     };
   }
-  if (readers.length > 0) rules["a key that nobody wrote has no value"] = () => expectRead(randomUUID(), null);
+  if (readers.length > 0) rules["a key that was never written has no value"] = () => expectRead(randomUUID(), null);
   for (const { name, operation, attempt } of tries) {
     const key = randomUUID();
     if (operation.writes) {
-      rules[`what ${name} writes is read`] = async () => {
+      rules[`a value written by ${name} can be read`] = async () => {
         for (const value of ["first", "second, with a space and ümlaut"]) {
           await attempt(key, value);
           await expectRead(key, value);
         }
       };
     } else if (operation.deletes) {
-      rules[`what ${name} removes is gone`] = async () => {
+      rules[`a key deleted by ${name} has no value`] = async () => {
         for (const { attempt: write } of tries.filter((one) => one.operation.writes)) await write(key, "removed");
         await attempt(key);
         await expectRead(key, null);
@@ -115,6 +115,6 @@ function adviceOn(answer: Answer, code: string): string {
     return `. Redirects are not followed. ${inRuns}If this member redirects to its leader, give the leader's address; otherwise correct the operation's path`;
   }
   return ["rpc_error", "graphql_error"].includes(code)
-    ? `. The status is ${answer.status}; if this answer is a success, say so with the operation's \`ok\``
+    ? `. The status is ${answer.status}; if this response means success, declare that with the operation's \`ok\``
     : "";
 }

@@ -32,12 +32,12 @@ export function trials(parameters: unknown): Trial[] {
 export function leaderIn({ id, leader }: RoleQuestion): Trial["meaning"] {
   if (id === undefined) {
     const leads = compileCondition(leader);
-    return (answer) => (leads(variablesOf(answer)) ? "it leads" : "it does not lead");
+    return (answer) => (leads(variablesOf(answer)) ? "it is the leader" : "it is not the leader");
   }
   const [own, leading] = [id, leader].map(compileId);
   return (answer) => {
     const variables = variablesOf(answer);
-    return `its id is ${own?.(variables)}, and the leader's ${leading?.(variables)}`;
+    return `its id is ${own?.(variables)}, and the leader's is ${leading?.(variables)}`;
   };
 }
 

@@ -69,26 +69,26 @@ async function refuses(asked: Promise<Reply>, ...statuses: readonly number[]): P
 }
 
 const rules: Readonly<Record<string, (server: Server) => Promise<void>>> = {
-  "GET /readiness says 200 when the server can be used": async (server) => {
+  "GET /readiness returns 200 when the server is ready": async (server) => {
     await refuses(server.ask("GET", "/readiness"), 200);
   },
-  "GET /readyz says 200 then too: Kubernetes asks for it": async (server) => {
+  "GET /readyz also returns 200, for the Kubernetes readiness probe": async (server) => {
     await refuses(server.ask("GET", "/readyz"), 200);
   },
-  "GET /healthz says 200 as long as the server works": async (server) => {
+  "GET /healthz returns 200 while the server is healthy": async (server) => {
     await refuses(server.ask("GET", "/healthz"), 200);
   },
-  "GET /peer names the peer id, as the server's row of nodes_ecs does": async (server) => {
+  "GET /peer returns the same peer id as the server's row in nodes_ecs": async (server) => {
     const { status, text } = await server.ask("GET", "/peer");
     if (!peerSchema.safeParse(jsonOf(text)).success) throw new Error(`no id in ${status} ${text.slice(0, 200)}`);
   },
-  "POST /provide publishes content in base64 and names its CID": async (server) => {
+  "POST /provide publishes base64 content and returns its CID": async (server) => {
     const content = randomBytes(1024);
     const cid = cidIn(await server.provide(content));
     const hash = createHash("sha256").update(content).digest("hex");
     if (hashOf(cid) !== `1220${hash}`) throw new Error(`${cid} is not the CID of the content`);
   },
-  "POST /provide takes content as a list of numbers": async (server) => {
+  "POST /provide accepts content as a list of numbers": async (server) => {
     const content = randomBytes(64);
     cidIn(await server.ask("POST", "/provide", JSON.stringify({ Content: [...content] })));
   },
@@ -97,23 +97,23 @@ const rules: Readonly<Record<string, (server: Server) => Promise<void>>> = {
     const [first, second] = [cidIn(await server.provide(content)), cidIn(await server.provide(content))];
     if (first !== second) throw new Error(`${first} first, then ${second}`);
   },
-  "POST /provide refuses a body that is no JSON, or none at all, with 400": async (server) => {
+  "POST /provide rejects a missing or non-JSON body with 400": async (server) => {
     await refuses(server.ask("POST", "/provide", "{"), 400);
     await refuses(server.ask("POST", "/provide", ""), 400);
   },
-  "POST /retrieve/{cid} says `not found` for a record that nobody published": async (server) => {
+  "POST /retrieve/{cid} returns `not found` for a record that was never published": async (server) => {
     const cid = CID.createV1(raw, digest.create(sha256, randomBytes(32)));
     const error = errorIn(await server.ask("POST", `/retrieve/${cid}`, "{}"));
-    if (error !== "not found") throw new Error(`it says "${error}"`);
+    if (error !== "not found") throw new Error(`it returned "${error}"`);
   },
-  "POST /retrieve/{cid} refuses what is no CID with 400": async (server) => {
+  "POST /retrieve/{cid} rejects an invalid CID with 400": async (server) => {
     await refuses(server.ask("POST", "/retrieve/nonsense", "{}"), 400);
   },
-  "POST /retrieve/{cid} refuses an empty body with 400": async (server) => {
+  "POST /retrieve/{cid} rejects an empty body with 400": async (server) => {
     const cid = CID.createV1(raw, digest.create(sha256, randomBytes(32)));
     await refuses(server.ask("POST", `/retrieve/${cid}`, ""), 400);
   },
-  "Other methods are refused": async (server) => {
+  "Other methods are rejected": async (server) => {
     await refuses(server.ask("GET", "/provide"), 404, 405);
     await refuses(server.ask("PUT", "/provide", "{}"), 404, 405);
   },

@@ -104,7 +104,8 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
     measureAfter: async () => {
       const ended = await ledger?.finish(ledgerLimitMs);
       tables = ended?.tables ?? {};
-      if (ended?.missing !== undefined) log("error", "the database was away at the end", { missing: ended.missing });
+      if (ended?.missing !== undefined)
+        log("error", "the database was unavailable at the end", { missing: ended.missing });
       const measured = samples.measurements([...new Set(members.map(({ client }) => client))]);
       const note = [await explain(missed), ended?.missing].filter((text) => text !== undefined).join("; ");
       const { found_ratio: found } = measured;
@@ -132,8 +133,8 @@ async function explain(missed: readonly Lookup[]): Promise<string | undefined> {
   const lost = again.length - late;
   return [
     `lookups that found nothing: ${missed.length}`,
-    ...(late === 0 ? [] : [`found when asked again, so the record was still on its way: ${late}`]),
-    ...(lost === 0 ? [] : [`not found again, so no member that should have the record has it: ${lost}`]),
+    ...(late === 0 ? [] : [`found on retry, so the record was still propagating: ${late}`]),
+    ...(lost === 0 ? [] : [`not found on retry, so none of the members that should hold the record has it: ${lost}`]),
   ].join("; ");
 }
 

@@ -69,7 +69,7 @@ export class Ledger {
     this.#ending = true;
     await Promise.race([this.#written, sleep(limitMs * writingShare, undefined, { ref: false })]);
     const unwritten = this.#waiting.length;
-    const missing = unwritten === 0 ? [] : [`measurements that the database did not take: ${unwritten}`];
+    const missing = unwritten === 0 ? [] : [`measurements that could not be written to the database: ${unwritten}`];
     const late = sleep(endMs - performance.now(), undefined, { ref: false }).then(() => {
       throw new Error("no answer in time");
     });
@@ -122,7 +122,8 @@ export class Ledger {
         this.#warned = false;
         if (!this.#ending) await sleep(retryMs / 4);
       } catch (error) {
-        if (!this.#warned) log("warn", "measurements wait for the database", { error: messageOf(error) });
+        if (!this.#warned)
+          log("warn", "measurements are queued until the database is available", { error: messageOf(error) });
         this.#warned = true;
         await sleep(retryMs);
       }
@@ -161,7 +162,7 @@ export class Ledger {
         VALUES (${this.#fleets as string[]}, ${this.#sql.json({ scheduler: "orrery" })}, now()) RETURNING id`;
       this.#scheduler = row?.id;
     }
-    if (this.#scheduler === undefined) throw new Error("the database gave no id for this scheduler");
+    if (this.#scheduler === undefined) throw new Error("the database returned no id for this scheduler");
     return this.#scheduler;
   }
 

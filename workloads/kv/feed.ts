@@ -36,13 +36,13 @@ export async function followFeed(feed: MemberFeed, prefix: string, signal: Abort
     const query = new URLSearchParams({ prefix, ...(feed.cursor === null ? {} : { after: feed.cursor }) });
     const answer = await client.request({ method: "GET", path: `/feed?${query}`, signal });
     if (answer.statusCode !== 200) {
-      throw new Error(`GET /feed was answered ${answer.statusCode} ${(await answer.body.text()).slice(0, 200)}`);
+      throw new Error(`GET /feed returned ${answer.statusCode} ${(await answer.body.text()).slice(0, 200)}`);
     }
     const lines = new LineReader();
     for await (const chunk of answer.body) {
       feed.delivered((delivery) => lines.read(chunk, delivery));
     }
-    throw new Error(lines.end ?? "the feed broke off");
+    throw new Error(lines.end ?? "the feed was interrupted");
   } finally {
     await client.destroy();
   }

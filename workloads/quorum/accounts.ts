@@ -28,18 +28,18 @@ export async function ownAccounts(
   { worker, workers }: { readonly worker: number; readonly workers: number },
 ): Promise<Account[]> {
   if (folder === undefined) {
-    throw new Error("the network gives no credentials: drivers have no accounts to sign with");
+    throw new Error("the network provides no credentials: drivers have no accounts to sign with");
   }
   const read = async (file: string, pattern: RegExp, what: string) => {
     const text = (await readFile(join(folder, file), "utf8")).trim();
-    if (!pattern.test(text)) throw new Error(`${join(folder, file)} must hold ${what}`);
+    if (!pattern.test(text)) throw new Error(`${join(folder, file)} must contain ${what}`);
     return text;
   };
   const accountsKey = await read("accounts-key", /^[0-9a-f]{64}$/, "64 hex digits");
   const accounts = Number(await read("accounts", /^[1-9][0-9]*$/, "a number"));
   const ordinals = Array.from({ length: accounts }, (_, ordinal) => ordinal).filter((n) => n % workers === worker);
   if (ordinals.length === 0) {
-    const fix = "set network.accounts to as many as there are workers, or more";
+    const fix = "set network.accounts to at least the number of workers";
     throw new Error(`${accounts} accounts leave none for worker ${worker} of ${workers}; ${fix}`);
   }
   const own = ordinals.map((ordinal) => new Account(accountKey(accountsKey, ordinal)));

@@ -210,7 +210,7 @@ class QuorumClient {
       await sleep(receiptPauseMs);
     }
     const why = sent.ok ? "its node has no receipt of it" : sent.code;
-    throw new Error(`${what} could not be made within ${contractLimitMs} ms: ${why}`);
+    throw new Error(`${what} could not be created within ${contractLimitMs} ms: ${why}`);
   }
 }
 

@@ -119,7 +119,7 @@ export class Inclusions {
       await followBlocks(node.endpoint.attributes?.ws ?? "", this.#last, sink, this.#stream.signal);
     } catch (error) {
       if (!this.#closed.signal.aborted) {
-        log("warn", "the blocks of a node can be followed no more", {
+        log("warn", "a node's blocks can no longer be followed", {
           node: node.endpoint.pod,
           problem: messageOf(error),
         });
@@ -139,7 +139,9 @@ export class Inclusions {
         await sleep(spreadMs);
         if (height <= (this.#last ?? -1) || stream?.signal.aborted !== false) return;
         this.#silenceMs = Math.min(2 * silenceMs, longestSilenceMs);
-        stream.abort(new Error(`it has told of no block for ${silenceMs} ms, and ${node.endpoint.pod} has more`));
+        stream.abort(
+          new Error(`it has reported no block for ${silenceMs} ms, and ${node.endpoint.pod} is ahead of it`),
+        );
       });
     }
   }

@@ -91,7 +91,7 @@ export function compareWindows(windows: readonly Window[], transfers: number): M
   const [raw, connector] = [side("raw"), side("connector")];
   const reference = { windows: windows.length / 2, transfers, raw, connector, ratio: connector.rate / raw.rate };
   const words = ({ rate, cpu_ms }: typeof raw) => `${rate.toFixed(0)}/s with ${cpu_ms.toFixed(2)} ms of CPU each`;
-  const note = `the driver got ${words(connector)} through, a raw sender ${words(raw)}, in ${reference.windows} windows of ${transfers} transfers.`;
+  const note = `the driver achieved ${words(connector)}, a raw sender ${words(raw)}, in ${reference.windows} windows of ${transfers} transfers.`;
   return { reference_rate: { value: raw.rate }, reference_ratio: { value: reference.ratio, note, reference } };
 }
 

@@ -150,7 +150,7 @@ export class NodeRpc {
 
   async #exchange(batch: readonly Call[]): Promise<void> {
     if (batch.every((call) => this.#leftMs(call) <= 0)) {
-      throw new RpcSilence("there was no time left to ask", { sent: false, timedOut: true });
+      throw new RpcSilence("no time was left to send the request", { sent: false, timedOut: true });
     }
     const exchange = this.#client.send({
       method: "POST",

@@ -34,7 +34,9 @@ export function decodeGet(result: string): Uint8Array | null {
   const length =
     bytes.length < 2 * wordBytes ? undefined : Number(BigInt(toHex(bytes.subarray(wordBytes, 2 * wordBytes))));
   if (length === undefined || bytes.length < 2 * wordBytes + length) {
-    throw new NoContract(`get answered ${bytes.length} bytes, which is no value: no such contract is at this address`);
+    throw new NoContract(
+      `get returned ${bytes.length} bytes, which is not a value: there is no such contract at this address`,
+    );
   }
   return length === 0 ? null : bytes.subarray(2 * wordBytes, 2 * wordBytes + length);
 }

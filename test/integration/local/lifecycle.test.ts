@@ -59,7 +59,7 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
     } finally {
       signal(pid, "SIGCONT");
     }
-    expect(notes).toEqual([expect.stringContaining("slow to answer")]);
+    expect(notes).toEqual([expect.stringContaining("responds slowly")]);
     expect((await leftovers(home)).map(({ what }) => what)).toContain(server?.what);
   });
 

@@ -28,7 +28,7 @@ test("Keramik's Network without ipfs has ceramic-one where images are pulled, an
   expect(imagesOf(experiment, true)).toContain("ceramic-one");
   expect(await ipfsOf(experiment, false)).toBe("kubo");
   expect(imagesOf(experiment, false)).not.toContain("ceramic-one");
-  expect(warnings.map(({ rule }) => rule).join("\n")).toMatch(/ceramic-one.*where the cluster pulls images.*kubo/);
+  expect(warnings.map(({ rule }) => rule).join("\n")).toMatch(/ceramic-one.*if the cluster can pull images.*kubo/);
 });
 
 test("blocks need kubo and events ceramic-one, whatever the cluster pulls; so do peers beside those with kubo", async () => {

@@ -64,12 +64,12 @@ describe("the network section", () => {
   });
 
   test.each([
-    [{ groups: [{ name: "a" }, { name: "a" }] }, "network.groups[1].name: there are two groups a."],
-    [{ groups: [{}, { name: "ceramic-0" }] }, "network.groups[1].name: there are two groups ceramic-0."],
+    [{ groups: [{ name: "a" }, { name: "a" }] }, "network.groups[1].name: two groups are named a."],
+    [{ groups: [{}, { name: "ceramic-0" }] }, "network.groups[1].name: two groups are named ceramic-0."],
     [{ replicas: 1, groups: [{}, {}] }, "network.groups[1].weight: ceramic-1 gets none of the 1 replicas."],
     [
       { networkType: "local", cas: { enabled: false } },
-      "network.cas.enabled: a local network needs an anchor service, and its own is off.",
+      "network.cas.enabled: a local network needs an anchor service, and its own is disabled.",
     ],
     [
       { cas: { service: "ceramic-anchor-service" } },
@@ -81,11 +81,11 @@ describe("the network section", () => {
     ],
     [
       { networkType: "local", ethRpcUrl: "https://eth.example" },
-      "network.ethRpcUrl: the network's own anchor service writes to a chain of its own, and anchors would be looked for in another.",
+      "network.ethRpcUrl: the network's anchor service writes to its own chain, but anchors would be verified against another.",
     ],
     [
       { casApiUrl: "http://cas:8081" },
-      "network.casApiUrl: an inmemory network has no anchors, so no anchor service would be asked.",
+      "network.casApiUrl: an inmemory network has no anchors, so the anchor service would not be used.",
     ],
   ])("of %j has one problem", (section, problem) => expect(problems(section)).toEqual([problem]));
 

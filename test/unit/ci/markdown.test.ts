@@ -20,7 +20,7 @@ test("data that would be lost is the first thing said, and a larger volume is no
   const lost = { field: "network.replicas", before: "3", after: "5", outcome: "lost", reason: "it cannot." } as const;
   const text = previewMarkdown(previewOf({ ...stackWith(changeWith({ stateful: false })), data: [lost] }));
   expect(text).toMatch(
-    /## What this changes\n\n.*\n\n> \[!CAUTION\]\n> Data .*\n> - `kv-local`: `network.replicas`: `3` → `5`\n/,
+    /## What this changes\n\n.*\n\n> \[!CAUTION\]\n> Existing data .*\n> - `kv-local`: `network.replicas`: `3` → `5`\n/,
   );
   expect(text).toContain("**Data on volumes would be lost.**");
   const grown = previewMarkdown(previewOf(stackWith(changeWith({ stateful: false }))));
@@ -36,7 +36,7 @@ test("targets on which a stack changes alike are told together, each with its co
   expect(text).toContain("### `kv-local`, `kv-kind`, `kv-eks`\n");
   expect(text).toContain("### `kv-context`\n");
   expect(text.match(/<details>/g)).toHaveLength(2);
-  expect(text).toMatch(/\| estimated cost an hour, a cluster on `eks` for it alone \| \$0\.70 \| \$0\.90 \|/);
+  expect(text).toMatch(/\| estimated cost per hour of a dedicated cluster on `eks` \| \$0\.70 \| \$0\.90 \|/);
 });
 
 test("what a pull request writes cannot leave its place in the comment", () => {

@@ -78,7 +78,7 @@ test("a base that cannot be rendered is told, and its stacks are not taken for n
     Array(2).fill([
       [],
       expect.stringMatching(
-        /^Nothing to compare with: at the base commit \w{10} .*\nnetworks\/own.yaml:7: .*'greeting' cannot be found[\s\S]*npm ci/,
+        /^Nothing to compare with: it cannot be rendered at the base commit \w{10}:\nnetworks\/own.yaml:7: .*'greeting' cannot be found[\s\S]*npm ci/,
       ),
     ]),
   );
@@ -87,12 +87,12 @@ test("a base that cannot be rendered is told, and its stacks are not taken for n
 test("a remedy is told for what git says, and no other beside git's own", async () => {
   await expect(changesSince(project, "origin/nowhere")).rejects.toThrow(/Check out the whole history/);
   await expect(changesSince(tmpdir(), "main")).rejects.toThrow(
-    /not a git repository[\s\S]*Give the command in a git repo/,
+    /not a git repository[\s\S]*Run the command in a git repo/,
   );
   process.env.GIT_TEST_ASSUME_DIFFERENT_OWNER = "1"; // a switch of git's own tests
   try {
     await expect(changesSince(project, "main")).rejects.toThrow(
-      /git config --global --add safe\.directory \S+\n {2}Put/,
+      /git config --global --add safe\.directory \S+\n {2}Fix/,
     );
   } finally {
     delete process.env.GIT_TEST_ASSUME_DIFFERENT_OWNER;

@@ -47,12 +47,12 @@ describe("bad input ends with exit code 3, one clear error and nothing made", ()
     [
       "a file in the place of the folder for results",
       async () => ["run", "examples/kv.yaml", "--results", join(await written("taken", ""), "results")],
-      /taken\/results cannot be written: a file is in the place of a folder \(ENOTDIR\)\.\n {2}.*--results <folder>/,
+      /taken\/results cannot be written: expected a folder but found a file \(ENOTDIR\)\.\n {2}.*--results <folder>/,
     ],
     [
       "a file in the place of the folder to write into",
       async () => ["render", "examples/kv.yaml", "--as", "kustomize", "--output", await written("taken", "")],
-      /taken cannot be made: a file is in the place of a folder \(EEXIST\)\.\n {2}Move that file away/,
+      /taken cannot be created: expected a folder but found a file \(EEXIST\)\.\n {2}Move that file away/,
     ],
     ["a file of another kind", () => ["run", "README.md"], /^\norrery: README\.md:\d+: not valid YAML/],
     [

@@ -15,5 +15,5 @@ test.each(systemNames())("a %s network that nobody may call is refused, not open
     const args = { experiment, target, namespace, rootSecret, callers: [] };
     createNetwork("network", args, { parent: target.provider });
   });
-  await expect(built).rejects.toThrow("network: callers = []: nobody could send an operation.");
+  await expect(built).rejects.toThrow("network: callers = []: no operation could be sent.");
 });

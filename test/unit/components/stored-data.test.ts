@@ -40,7 +40,7 @@ test("a version of the members that cannot use the data any more would lose it",
   const [old, next, newest] = [dataOf("kv:1"), dataOf("kv:2"), dataOf("kv:3")];
   const known = { ...recordOf(old), [outgrownKey]: JSON.stringify({ [old.version ?? ""]: next.version }) };
   expect([next, newest].flatMap((wanted) => changesOf(known, wanted))).toEqual([]);
-  const reason = "the data on the volumes was changed by kv:2 in a run, and kv:1 cannot use it any more.";
+  const reason = "kv:2 changed the data on the volumes during a run, and kv:1 can no longer use it.";
   expect(changesOf(known, old)).toMatchObject([{ field: "network.image", outcome: "lost", reason }]);
 });
 

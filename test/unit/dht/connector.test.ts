@@ -136,7 +136,7 @@ test("a record that is lost is not found, and counts", async () => {
     found_ratio: {
       part: 0,
       of: 2,
-      note: expect.stringMatching(/^lookups that found nothing: 2; not found again.*: 2$/),
+      note: expect.stringMatching(/^lookups that found nothing: 2; not found on retry.*: 2$/),
     },
   });
 });

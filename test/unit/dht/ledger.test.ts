@@ -60,6 +60,8 @@ test("a database that is away at the end costs its tables, and that is said", as
   ledger.add(found("late"));
   expect(await ledger.finish(50)).toEqual({
     tables: {},
-    missing: expect.stringMatching(/did not take: 1; its tables could not be read.*ECONNREFUSED/),
+    missing: expect.stringMatching(
+      /could not be written to the database: 1; its tables could not be read.*ECONNREFUSED/,
+    ),
   });
 });

@@ -73,10 +73,10 @@ test("no docker, no engine and no right to use it are three errors", async () =>
   vi.stubEnv("PATH", `${join(folder, "bin")}:/usr/bin:/bin`);
   await fake("docker", { info: { fixture: "docker-down" } });
   await expect(dockerEngine()).rejects.toThrow(
-    /does not answer: Cannot connect to the Docker daemon[\s\S]*Start Docker/,
+    /is not responding: Cannot connect to the Docker daemon[\s\S]*Start Docker/,
   );
   await fake("docker", { info: { text: "permission denied while trying to connect to the Docker daemon", code: 1 } });
-  await expect(dockerEngine()).rejects.toThrow(/refuses this user[\s\S]*group docker/);
+  await expect(dockerEngine()).rejects.toThrow(/denies access to this user[\s\S]*group docker/);
 });
 
 test("a cluster is absent, running, or in a bad state that is told", async () => {
@@ -193,7 +193,7 @@ test("images are not built for a cluster that is not there", async () => {
   const settings = { images: {}, options: { cluster: "x" } };
   const preparing = { progress: silentProgress, signal: new AbortController().signal };
   await expect(kindModule.load(settings, ["kv"], preparing)).rejects.toThrow(
-    /The kind cluster x is not there[\s\S]*orrery up <experiment> --target kind/,
+    /The kind cluster x is absent[\s\S]*orrery up <experiment> --target kind/,
   );
   expect((await calls("docker")).filter((call) => !/^(info|ps) /.test(call))).toEqual([]);
 });

@@ -134,7 +134,7 @@ describe("a cluster's record", () => {
   test.each([
     ["cut short", '{"version": 1, "lin', "is not JSON"],
     ["of another shape", '{"version": 2}', "is damaged"],
-    ["of another place", JSON.stringify({ ...state, folder: "/elsewhere" }), "was made in /elsewhere"],
+    ["of another place", JSON.stringify({ ...state, folder: "/elsewhere" }), "was created in /elsewhere"],
   ])("%s is one clear error that names reset", (_, text, words) =>
     inFolder(async (own) => {
       await writeFile(own.state, text);

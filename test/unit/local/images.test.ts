@@ -116,7 +116,9 @@ test("a Rust compiler that is missing, too old or not set up is named with what 
   };
   await expect(ask()).rejects.toThrow("nodes/kv needs a Rust compiler, version 1.90 or later: cargo is not on PATH");
   await expect(ask("echo cargo 1.63.0")).rejects.toThrow("is version 1.63.0");
-  await expect(ask("echo no default is configured >&2; exit 1")).rejects.toThrow("says: no default is configured");
+  await expect(ask("echo no default is configured >&2; exit 1")).rejects.toThrow(
+    "its output was: no default is configured",
+  );
   await expect(ask("echo cargo 1.95.0 and more")()).resolves.toBeUndefined();
   await rm(folder, { recursive: true });
 });

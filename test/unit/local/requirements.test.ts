@@ -31,5 +31,5 @@ test.skipIf(process.getuid?.() !== 0)("a process without the rights is told so a
   vi.stubEnv("PATH", `${folder}:${process.env.PATH}`);
   onTestFinished(() => void vi.unstubAllEnvs());
   const needed = requireCapableMachine(true);
-  await expect(needed).rejects.toThrow(/may not make namespaces.*Operation not permitted.*\n.*privileged/);
+  await expect(needed).rejects.toThrow(/not allowed to create namespaces.*Operation not permitted.*\n.*privileged/);
 });

@@ -101,15 +101,15 @@ describe("what no network can be", () => {
     [{ consensus: "ibft", privacy: "tessera" }, []],
     [{ client: "geth", consensus: "clique" }, []],
     [{ consensus: "raft", blockPeriod: "50ms" }, []],
-    [{ client: "geth" }, ["network.consensus: geth has no qbft."]],
-    [{ client: "geth", consensus: "raft" }, ["network.consensus: geth has no raft."]],
+    [{ client: "geth" }, ["network.consensus: geth does not support qbft."]],
+    [{ client: "geth", consensus: "raft" }, ["network.consensus: geth does not support raft."]],
     [
       { client: "geth", consensus: "clique", privacy: "constellation" },
-      ["network.privacy: geth with clique carries no private transactions."],
+      ["network.privacy: geth with clique does not support private transactions."],
     ],
     [
       { consensus: "clique", privacy: "tessera" },
-      ["network.privacy: goquorum with clique carries no private transactions."],
+      ["network.privacy: goquorum with clique does not support private transactions."],
     ],
     [
       { consensus: "raft", nodes: 4, validators: 3 },
@@ -117,24 +117,21 @@ describe("what no network can be", () => {
     ],
     [
       { nodes: 3, validators: 4 },
-      ["network.validators: 4 validators cannot be among 3 nodes, so no majority of them would ever meet."],
+      ["network.validators: 4 validators are more than the 3 nodes, so they could never form a majority."],
     ],
     [
       { privacy: "constellation", manager: "tessera" },
-      ["network.manager: Tessera does not carry private transactions with privacy: constellation."],
+      ["network.manager: Tessera does not support private transactions with privacy: constellation."],
     ],
     [
       { nodes: 1, privacy: "constellation" },
       ["network.privacy: a private transaction has at least two parties, and there is 1 node."],
     ],
     [{ layout: "set-per-node", nodes: 16 }, []],
-    [{ layout: "set-per-node", nodes: 17 }, ["network.layout: 17 nodes would be as many StatefulSets and claims."]],
-    [
-      { chainId: 1 },
-      ["network.chainId: goquorum takes every transaction that is signed for chain 1 for a private one."],
-    ],
+    [{ layout: "set-per-node", nodes: 17 }, ["network.layout: 17 nodes would need as many StatefulSets and claims."]],
+    [{ chainId: 1 }, ["network.chainId: goquorum treats every transaction signed for chain 1 as private."]],
     [{ client: "geth", consensus: "clique", chainId: 1 }, []],
-    [{ blockPeriod: "1500ms" }, ["network.blockPeriod: qbft counts whole seconds, not 1500 ms."]],
+    [{ blockPeriod: "1500ms" }, ["network.blockPeriod: qbft needs whole seconds, not 1500 ms."]],
   ] as const)("%j", (written, expected) => {
     expect(problems(written)).toEqual(expected);
   });
@@ -143,7 +140,7 @@ describe("what no network can be", () => {
     const volumes = { path: "/data", hosts: ["minikube"] };
     expect(problems({ volumes, layout: "set-per-node" })).toEqual([]);
     expect(problems({ volumes })).toEqual([
-      "network.volumes: one StatefulSet of all nodes has claims of the cluster's storage only.",
+      "network.volumes: a single StatefulSet for all nodes can only use the cluster's storage.",
     ]);
   });
 
@@ -179,8 +176,8 @@ describe("what no network can be", () => {
 
   test.each([
     [{ chainId: 0 }, /expected number to be >=1/],
-    [{ allocations: [{ address: "0x12", balance: "1" }] }, /"0x12" is no address/],
-    [{ allocations: [{ address: validators[0], balance: "-1" }] }, /"-1" is no balance/],
+    [{ allocations: [{ address: "0x12", balance: "1" }] }, /"0x12" is not an address/],
+    [{ allocations: [{ address: validators[0], balance: "-1" }] }, /"-1" is not a balance/],
     [{ allocations: [{ address: validators[0], balance: "9".repeat(78) }] }, /at most 256 bits/],
     [{ validators: 0 }, /expected number to be >=1/],
   ])("has %j in its section", (written, message) => {

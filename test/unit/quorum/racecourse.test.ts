@@ -106,7 +106,7 @@ describe("the racecourse of a quorum network", () => {
   });
 
   test.each([
-    [{ tls: {} }, /network\.racecourse\.tls.*a certificate is for a host/],
+    [{ tls: {} }, /network\.racecourse\.tls.*a certificate needs a host/],
     [{ host: "Race.Test" }, /network\.racecourse\.host.*lower-case/],
     [{ players: 0 }, /network\.racecourse\.players/],
   ])("is refused where it cannot be: %j", (racecourse, words) => {

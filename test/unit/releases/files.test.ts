@@ -9,14 +9,14 @@ import { recorded, recordedPath, releases } from "../../support/releases.ts";
 
 /** Rules that refuse experiments which earlier versions took, and what came of these. */
 const corrections: readonly (readonly [rule: RegExp, before: string])[] = [
-  [/^query asks for documents by a field that small ones do not have/, "every query failed"],
-  [/^update needs documents, and there are none/, "every update failed"],
-  [/^no value is at least min and at most max/, "no run met the objective"],
+  [/^query filters by a field that small documents do not have/, "every query failed"],
+  [/^update needs documents, and none are created/, "every update failed"],
+  [/^min is greater than max/, "no run met the objective"],
   [/^\d+ members cannot be hit: at most 1 can be a leader/, "the fault was not applied, so the run was invalid"],
   [/^\d+ accounts are too few for \d+ workers/, "drivers took each other's transaction numbers"],
   [/^it needs [\d,]+ operations/, "the run was invalid, for it had too few"],
   [/^members of a \w+ network do not tell what reaches them/, "the drivers ended with an error"],
-  [/^contract_call needs a contract, which has to be in a block/, "the drivers gave up before the load"],
+  [/^contract_call needs a contract, which must be in a block/, "the drivers gave up before the load"],
 ];
 
 const acceptedSchema = z.record(

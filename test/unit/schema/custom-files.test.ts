@@ -118,7 +118,7 @@ test("what !file cannot take is refused with what to do: folders, links to nothi
   await expect(read("/a: !file conf")).rejects.toThrow(/x\.yaml:6: .*conf is a folder.*Name each file\. .*build/);
   await expect(read("/a: !file link")).rejects.toThrow(/a link to gone\.conf/);
   await expect(read("/a: !file large")).rejects.toThrow(/large has 1048578 bytes.*image/);
-  await expect(read("/a: !file half, /b: !file half, /c: !file half")).rejects.toThrow(/1228800 bytes together/);
+  await expect(read("/a: !file half, /b: !file half, /c: !file half")).rejects.toThrow(/total 1228800 bytes/);
   const { experiment } = await read("/a: !file good");
   expect(experiment.network).toMatchObject({ files: { "/a": "a=1" } });
 });

@@ -109,7 +109,7 @@ test("a variable without a value is not set, and an argument without one is refu
     expect.stringMatching(/^network\.env\.EMPTY Write "" .*--set network\.env\.EMPTY="\$EMPTY"/),
     expect.stringMatching(/^network\.env\.NOTHING /),
   ]);
-  expect(() => read("args: [--name, null]")).toThrow(/args\[1\]: it is empty\. Write "" for an empty text/);
+  expect(() => read("args: [--name, null]")).toThrow(/args\[1\]: it is empty\. Write "" for an empty string/);
 });
 
 test.each([
@@ -148,7 +148,9 @@ test("what another template language, a shell or docker compose would do with a 
   });
   expect(argument(`echo \${{name}}`, "script")).toEqual({ got: `echo \${name}`, said: "" });
 
-  expect(argument("echo $$ > /tmp/pid", "script").said).toMatch(/one \$ of \$\$\. Write echo \$\$\$\$ > \/tmp\/pid/);
+  expect(argument("echo $$ > /tmp/pid", "script").said).toMatch(
+    /replaces \$\$ with \$\. Write echo \$\$\$\$ > \/tmp\/pid/,
+  );
   expect(argument("echo $$$$ > /tmp/pid", "script").said).toBe("");
 
   for (const field of ["args", "env"] as const) {

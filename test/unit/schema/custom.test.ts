@@ -40,10 +40,10 @@ test("mistakes in expressions, texts and names are told all at once, with their 
   );
   expect(problems.split("\n")).toHaveLength(5);
   for (const part of [
-    /etcd\.yaml:12 network\.command\[1\]: .*Unknown variable: names \(known here: members/,
-    /etcd\.yaml:22 network\.role\.id: .*Unknown variable: header \(known here: status, body, json/,
-    /etcd\.yaml:24 network\.operations\.put: .*\{value\} does not stand in a request that writes/,
-    /etcd\.yaml:32 network\.operations\.get\.absent: .*no expression of CEL: .*got EOF/,
+    /etcd\.yaml:12 network\.command\[1\]: .*Unknown variable: names \(available here: members/,
+    /etcd\.yaml:22 network\.role\.id: .*Unknown variable: header \(available here: status, body, json/,
+    /etcd\.yaml:24 network\.operations\.put: .*\{value\} is not available in a request that writes/,
+    /etcd\.yaml:32 network\.operations\.get\.absent: .*not a valid CEL expression: .*got EOF/,
     /etcd\.yaml:34 workload\.operations\.fetch: unknown key "fetch"\. Write one of put, get, or/,
   ]) {
     expect(problems).toMatch(part);
@@ -79,7 +79,7 @@ test("files that an experiment names stand in it, wherever it is read again", as
   expect(changed.experiment.network).toMatchObject({ connector: expect.stringMatching(/^(?!.*other).*get:/s) });
   await writeFile(join(folder, "other.js"), 'export * from "not-installed";\n');
   await expect(loadExperiment(file, { "network.connector": "!file other.js" })).rejects.toThrow(
-    /--set: drivers cannot be given .*other\.js: 'not-installed' cannot be found/,
+    /--set: cannot bundle .*other\.js for the drivers: 'not-installed' cannot be found/,
   );
   await rm(join(folder, "own.js"));
   await expect(loadExperiment(file)).rejects.toThrow(/own\.yaml:\d+: !file names a file that cannot be read: ENOENT/);

@@ -135,7 +135,7 @@ describe("Keramik's resources", () => {
   });
 
   test.each([
-    ["anchorWaitTime", "ceramic-simple does not look at anchors"],
+    ["anchorWaitTime", "ceramic-simple does not check anchors"],
     ["successRequestTarget", "ceramic-simple has no target to reach"],
   ])("%s is warned about where the scenario does nothing with it", (field, why) => {
     const { warnings } = readKeramik(joined(small, `${basic}  ${field}: 5\n`), "k.yaml");
@@ -176,7 +176,7 @@ describe("Keramik's resources", () => {
     [
       "users that do not divide",
       joined(small, basic.replace("users: 10", "users: 9")),
-      /k\.yaml:16 spec\.users: 9 users do not divide among 2 peers/,
+      /k\.yaml:16 spec\.users: 9 users cannot be divided evenly among 2 peers/,
     ],
     [
       "another network's namespace",
@@ -279,10 +279,10 @@ describe("with other values than the file says", () => {
   test.each<[Changes, RegExp]>([
     [
       { "nonsense.there": "1" },
-      /^--set nonsense\.there: no Network and no Simulation has this field\. There are spec\.replicas/,
+      /^--set nonsense\.there: neither a Network nor a Simulation has this field\. There are spec\.replicas/,
     ],
-    [{ "spec.replica": "1" }, /no Network and no Simulation has this field/],
-    [{ "metadata.labels": "{a: b}" }, /no Network and no Simulation has this field/],
+    [{ "spec.replica": "1" }, /neither a Network nor a Simulation has this field/],
+    [{ "metadata.labels": "{a: b}" }, /neither a Network nor a Simulation has this field/],
     [{ "spec.ceramic": "{imagee: a}" }, /^--set spec\.ceramic\.imagee: unknown key/],
   ])("%j is refused", async (changes, message) => {
     await expect(load(changes)).rejects.toThrow(message);
@@ -290,7 +290,7 @@ describe("with other values than the file says", () => {
 
   test("a Simulation's field needs a Simulation", async () => {
     await expect(loadExperiment(`${folder}/small.yaml`, { "spec.users": "4" })).rejects.toThrow(
-      /no Simulation that could/,
+      /no Simulation to set it on/,
     );
   });
 });
@@ -303,7 +303,7 @@ describe("in several files", () => {
     const { experiment, source, warnings } = await loadExperiment([file, `${folder}/today-simulation.yaml`]);
     expect(experiment.workload.phases.measure).toBe(120_000);
     expect(warnings.map(({ rule }) => rule)).toContainEqual(
-      expect.stringMatching(/run has the Simulation in .*today-/),
+      expect.stringMatching(/run uses the Simulation in .*today-/),
     );
     expect(parseExperiment(source, "experiment.yaml").experiment).toEqual(experiment);
   });
@@ -326,7 +326,7 @@ describe("as experiments", () => {
 
   test("a Network alone is warned about, with what is taken for granted", () => {
     expect(warnedOf(small)).toEqual([
-      expect.stringMatching(/ipfs is not written: peers run ceramic-one.*kubo elsewhere/),
+      expect.stringMatching(/ipfs is not set: peers run ceramic-one.*kubo otherwise/),
       expect.stringMatching(/there is no Simulation/),
     ]);
   });

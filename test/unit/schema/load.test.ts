@@ -107,11 +107,15 @@ workload:
     [
       "two experiments",
       `${good}---\n${good}`,
-      /x\.yaml:9: the file has a second YAML document here\. Put each experiment into a file/,
+      /x\.yaml:9: the file has a second YAML document here\. Put each experiment into its own file/,
     ],
-    ["two experiments without a line between", good + good, /x\.yaml:8: a second document begins within the first/],
-    ["too many brackets", `${good}x-a: ${"[".repeat(600)}`, "more than 500 lists and mappings are inside each other"],
-    ["too many dashes", `${good}x-a:\n  ${"- ".repeat(600)}`, "more than 500 lists and mappings are inside each other"],
+    ["two experiments without a line between", good + good, /x\.yaml:8: a second document starts inside the first/],
+    ["too many brackets", `${good}x-a: ${"[".repeat(600)}`, "lists and mappings are nested more than 500 levels deep"],
+    [
+      "too many dashes",
+      `${good}x-a:\n  ${"- ".repeat(600)}`,
+      "lists and mappings are nested more than 500 levels deep",
+    ],
     ["an alias of nothing", good.replace("{system: kv}", "*net"), /not valid YAML: Unresolved alias .*net/],
     ["a key twice", `${good}name: other\n`, /not valid YAML: .*unique/],
     ["no mapping", "- 1\n", /is a mapping/],
@@ -184,11 +188,11 @@ workload:
     [
       "a variable of a shell",
       good.replace("{system: kv}", "\n  system: kv\n  replicas: $" + "{N}"),
-      /has a variable in it.* --set network\.replicas=3/,
+      /contains a variable.* --set network\.replicas=3/,
     ],
     ["an unknown metric", `${good}objectives: [{metric: speed, min: 1}]\n`, /no metric "speed"/],
-    ["an objective without bounds", `${good}objectives: [{metric: success_ratio}]\n`, /judges nothing/],
-    ["a bound of the wrong kind", `${good}objectives: [{metric: get.latency.p99, max: 5}]\n`, /does not bound/],
+    ["an objective without bounds", `${good}objectives: [{metric: success_ratio}]\n`, /needs at least one bound/],
+    ["a bound of the wrong kind", `${good}objectives: [{metric: get.latency.p99, max: 5}]\n`, /is not a valid bound/],
     ["an objective on an absent operation", `${good}objectives: [{metric: delete.rate, min: 1/s}]\n`, /no "delete"/],
     ["failover without a fault", `${good}objectives: [{metric: failover, max: 1s}]\n`, /no fault is planned/],
   ])("refuses %s", (_, text, message) => {
@@ -294,13 +298,9 @@ workload:
   });
 
   test.each([
-    [
-      "another encoding",
-      Buffer.from(`${good}# caf\xe9`, "latin1"),
-      /x\.yaml: its characters are not in UTF-8\. Save it again/,
-    ],
-    ["a tab", Buffer.from(good.replace("  arrival", "\tarrival")), /x\.yaml:6: .*tab\. Indent with blanks/],
-    ["a special space", Buffer.from(good.replace("name: kv", "name:\u00a0kv")), /x\.yaml:2: .*special space/],
+    ["another encoding", Buffer.from(`${good}# caf\xe9`, "latin1"), /x\.yaml: it is not encoded in UTF-8\. Save it as/],
+    ["a tab", Buffer.from(good.replace("  arrival", "\tarrival")), /x\.yaml:6: .*tab\. Indent with spaces/],
+    ["a special space", Buffer.from(good.replace("name: kv", "name:\u00a0kv")), /x\.yaml:2: .*non-standard space/],
     ["the fence around an example", Buffer.from(`\`\`\`yaml\n${good}\`\`\`\n`), /x\.yaml:1: .*Delete the lines/],
     [
       "a number as text",
@@ -315,7 +315,7 @@ workload:
 
   test("that is not there is one clear error", async () => {
     await expect(loadExperiment("nowhere.yaml")).rejects.toThrow(/nowhere\.yaml: there is no such file/);
-    await expect(loadExperiment("/dev/zero")).rejects.toThrow("/dev/zero: it has more than 16 MiB.");
+    await expect(loadExperiment("/dev/zero")).rejects.toThrow("/dev/zero: it is larger than 16 MiB.");
   });
 });
 

@@ -104,7 +104,7 @@ test("two values of a field make two experiments, or something is said", async (
 
 test.each([
   ["custom", "network.operations", "null", "network.operations"],
-  ["kv", "faults[42949672].at", "5s", "no list is that long"], // it would fill the memory
+  ["kv", "faults[42949672].at", "5s", "the list index is too large"], // it would fill the memory
 ])("%s.yaml with %s=%s is refused", async (file, path, value, message) => {
   const refused = loadExperiment(`examples/${file}.yaml`, { [path]: value });
   await expect(refused).rejects.toThrow(InputError);

@@ -53,10 +53,10 @@ test("integers above 2^53 stay exact in vary and set", async () => {
 test.each([
   [["vary: {network.replicas: [3, 90]}"], "members.yaml:3 network.replicas"],
   [["vary: {network.replica: [3]}"], 'unknown key "replica"'],
-  [["vary: {network.replicas: [3, 3]}"], "a value is there twice"],
+  [["vary: {network.replicas: [3, 3]}"], "a value is listed twice"],
   [["vary: {name: [a, b]}"], "all runs of a study share their name"],
   [[], "nothing varies"],
-  [["find: {most: workload.arrival.rate, from: 100/s, to: 2/m}"], "no numbers in the same unit"],
+  [["find: {most: workload.arrival.rate, from: 100/s, to: 2/m}"], "must be numbers in the same unit"],
   [["find: {most: workload.arrival.rate, from: 100/s, to: 900000/s}"], "out of range"],
   [["vary: {network.replicas: [3]}", "repeat: 0"], "members.yaml:4 repeat"],
   [["vary: {network.replicas: [3]}", "repeats: 2"], 'unknown key "repeats"'],

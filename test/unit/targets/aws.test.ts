@@ -50,13 +50,13 @@ describe("one clear error before anything", () => {
   test.each<[string, string, string, RegExp]>([
     ["expired credentials", "identity-expired", "cluster-active", /AWS credentials have expired.*aws sso login/s],
     ["an expired login", "identity-sso-expired", "cluster-active", /AWS credentials have expired/],
-    ["no login yet", "identity-sso-none", "cluster-active", /Nobody has logged in to AWS.*aws sso login/s],
+    ["no login yet", "identity-sso-none", "cluster-active", /No AWS login was found.*aws sso login/s],
     ["no credentials", "identity-none", "cluster-active", /There are no AWS credentials.*AWS_PROFILE/s],
     [
       "refused credentials",
       "identity-invalid",
       "cluster-active",
-      /AWS refuses the credentials: .*InvalidClientTokenId/,
+      /AWS rejected the credentials: .*InvalidClientTokenId/,
     ],
     ["no cluster", "identity", "cluster-none", /no EKS cluster orrery in eu-west-1.*pulumi -C eks preview/s],
     ["a cluster that is not ready", "identity", "cluster-creating", /is CREATING.*ACTIVE/s],

@@ -263,7 +263,7 @@ describe("the account", () => {
   test("refuses zones that it does not have", async () => {
     answering("aws");
     await expect(accountFacts({ region: "us-east-1", zones: ["a", "b"] }, {})).rejects.toThrow(
-      "orrery-eks:cluster.zones: this account has no zone a for EKS in us-east-1, but b, c, d.",
+      "orrery-eks:cluster.zones: this account cannot use zone a for EKS in us-east-1; available zones: b, c, d.",
     );
   });
 });

@@ -173,12 +173,12 @@ describe("one clear error, and nothing half-made", () => {
     vi.stubEnv("ORRERY_HOME", folder);
     vi.stubEnv("ORRERY_CACHE", "");
     vi.stubEnv("ORRERY_OFFLINE", "1");
-    expect((await refusal()).message).toMatch(/minikube cannot be had: .*ORRERY_OFFLINE=1 is set/);
+    expect((await refusal()).message).toMatch(/minikube is unavailable: .*ORRERY_OFFLINE=1 is set/);
     expect(await minikubeModule.find(named)).toBeUndefined();
     const checks = await minikubeModule.preflight(named);
     expect(checks.find(({ name }) => name === "minikube")).toMatchObject({
       status: "ok",
-      found: "not here yet: official release",
+      found: "not installed yet: official release",
     });
     vi.unstubAllEnvs();
   });
@@ -193,7 +193,7 @@ describe("one clear error, and nothing half-made", () => {
 
   test("docker not running", async () => {
     const calls = await fakes([], "info-not-running");
-    expect((await refusal()).message).toMatch(/Docker does not answer: Cannot connect to the Docker daemon/);
+    expect((await refusal()).message).toMatch(/Docker is not responding: Cannot connect to the Docker daemon/);
     expect(await calls()).toEqual(["version --output=json"]);
   });
 
@@ -272,8 +272,8 @@ describe("images", () => {
   });
 
   test.each([
-    ["profiles-none", /The minikube cluster orrery is not there.*orrery up <experiment> --target minikube/s],
-    ["profiles-stopped", /The minikube cluster orrery does not run/],
+    ["profiles-none", /The minikube cluster orrery does not exist.*orrery up <experiment> --target minikube/s],
+    ["profiles-stopped", /The minikube cluster orrery is not running/],
   ])("are not built for a cluster that does not run: %s", async (profiles, message) => {
     const calls = await fakes([says("profile list *", profiles)]);
     await expect(minikubeModule.load(named, ["kv"], preparing)).rejects.toThrow(message);

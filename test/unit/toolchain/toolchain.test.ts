@@ -120,7 +120,7 @@ describe("the order of sources", () => {
     const options = { table: { widget: widget(origin) }, progress, environment: { PATH: systemPath } };
     await expect(resolveFrom(await temporaryHome(), ["widget"], options)).rejects.toThrow(/no official release/);
     expect(events).toContainEqual(
-      expect.stringMatching(/^note the release of widget cannot be had: .* 403 rate limit exceeded; .*GITHUB_TOKEN/),
+      expect.stringMatching(/^note the release of widget is unavailable: .* 403 rate limit exceeded; .*GITHUB_TOKEN/),
     );
   });
 
@@ -152,9 +152,7 @@ describe("the order of sources", () => {
 
     test("a package of conda-forge that is not the pinned one is refused and removed", async () => {
       const [home, options] = [await temporaryHome(), await conda("another package")];
-      await expect(resolveFrom(home, ["widget"], options)).rejects.toThrow(
-        /widget-1\.2\.0-h1_0\.conda .* expected was/,
-      );
+      await expect(resolveFrom(home, ["widget"], options)).rejects.toThrow(/widget-1\.2\.0-h1_0\.conda .* expected /);
       expect(await locateTool(home, "widget", options)).toBeUndefined();
     });
   });
@@ -223,12 +221,12 @@ describe("the order of sources", () => {
     );
   });
 
-  test("what cannot be had ends what is being compiled", async () => {
+  test("what is unavailable ends what is being compiled", async () => {
     const { sources, build } = await goModule();
     const table = { widget: widget(undefined, { build }), gadget: widget(undefined, { programs: ["gadget"] }) };
     const options = { table, sources, environment: { PATH: systemPath } };
     const home = await temporaryHome();
-    await expect(resolveFrom(home, ["widget", "gadget"], options)).rejects.toThrow(/^gadget cannot be/);
+    await expect(resolveFrom(home, ["widget", "gadget"], options)).rejects.toThrow(/^gadget is unavailable/);
     expect(await locateTool(home, "widget", options)).toBeUndefined();
   });
 
@@ -295,7 +293,7 @@ describe("the cache", () => {
     const { origin } = await releaseServer(script, "0".repeat(64));
     const home = await temporaryHome();
     const options = { table: { widget: widget(origin) }, environment: { PATH: systemPath } };
-    await expect(resolveFrom(home, ["widget"], options)).rejects.toThrow(/expected was 0{64}/);
+    await expect(resolveFrom(home, ["widget"], options)).rejects.toThrow(/expected 0{64}/);
     expect(existsSync(home.tools)).toBe(false);
   });
 

@@ -81,7 +81,7 @@ describe("before the load", () => {
     expect(network.streams.size).toBe(6);
   });
 
-  test.each([["ipfs without its RPC", { ipfs_get: 1 }, {}, /gives no IPFS RPC of ceramic-0/]])(
+  test.each([["ipfs without its RPC", { ipfs_get: 1 }, {}, /exposes no IPFS RPC endpoint for ceramic-0/]])(
     "%s are refused",
     async (_, operations, parameters, message) => {
       await expect(connected(operations, parameters)).rejects.toThrow(message);
@@ -90,7 +90,7 @@ describe("before the load", () => {
 
   test("credentials are needed", async () => {
     const spec = { run: "r", seed: 1, operations: { create: 1 }, parameters: {}, endpoints: [] } as unknown as RunSpec;
-    await expect(connect(spec, { worker: 0 })).rejects.toThrow(/gives no credentials/);
+    await expect(connect(spec, { worker: 0 })).rejects.toThrow(/provides no credentials/);
   });
 });
 

@@ -63,7 +63,7 @@ test("a worker makes models, writes, follows every write to both peers, and says
   const created = (await stage.events(spec.run)).filter((event) => event.operation === "create").length;
   const sampled = sampleSize(created);
   expect(result.own).toEqual({
-    bad_anchors: { value: 0, note: expect.stringContaining(`${sampled} were waiting`) },
+    bad_anchors: { value: 0, note: expect.stringContaining(`${sampled} were pending`) },
     anchored_ratio: { part: 0, of: sampled },
     member_rate: { members: { 0: expect.any(Number), 1: expect.any(Number) } },
   });
@@ -76,5 +76,5 @@ test("a worker that the network gives no credentials says so and delivers nothin
   const spec = stage.publish({ ...ceramicRun, endpoints: network.peers.map(({ endpoint }) => endpoint) });
   const driver = await stage.startDriver(spec);
   expect(await driver.exitCode()).toBe(4);
-  expect(driver.output).toMatch(/gives no credentials; those of a Ceramic network hold admin-seed/);
+  expect(driver.output).toMatch(/provides no credentials; a Ceramic network must provide admin-seed/);
 }, 60_000);

@@ -95,7 +95,7 @@ describe("what members hold", () => {
       expect(rate).toBeGreaterThanOrEqual(20_000 / tookMs);
       expect(rate).toBeLessThan(Number.POSITIVE_INFINITY);
     }
-    const problem = `${endpoints[1]?.pod} did not say how many events it held after the measure phase`;
+    const problem = `${endpoints[1]?.pod} did not report how many events it held after the measure phase`;
     expect(await measured(1)).toEqual({ member_rate: { problem } });
   });
 
@@ -106,7 +106,7 @@ describe("what members hold", () => {
     expect(countIn("ceramic_store_key_value_insert_count_total 4\n")).toBe(4);
     expect(() => countIn("up 1\n")).toThrow(/there is no ceramic_one_store/);
     await expect(storedEvents({ group: "g", ordinal: 0, pod: "p", url: "http://127.0.0.1:1" })).rejects.toThrow(
-      /metrics of p/,
+      /metrics endpoint for p/,
     );
   });
 });

@@ -36,7 +36,7 @@ describe("links by Chaos Mesh", () => {
 
   test("a Chaos Mesh that cannot limit them is told by its version", async () => {
     const refusal =
-      'making a NetworkChaos: the API server answers 400: strict decoding error: unknown field "spec.rate"';
+      'making a NetworkChaos: the API server returned 400: strict decoding error: unknown field "spec.rate"';
     const api = {
       createNetworkChaos: () => Promise.reject(new Error(refusal)),
       deleteNetworkChaos: () => Promise.resolve(),
@@ -46,7 +46,7 @@ describe("links by Chaos Mesh", () => {
       typeof ChaosMesh
     >[0];
     const limited = new ChaosMesh(spec, api).put(0, one, shapeOf({ kind: "bandwidth", rate: 64_000 }));
-    await expect(limited).rejects.toThrow(/^limits of bandwidth need Chaos Mesh 2\.7 or later$/);
+    await expect(limited).rejects.toThrow(/^bandwidth limits need Chaos Mesh 2\.7 or later$/);
   });
 
   test("packets are held back by sending the others ahead", () => {

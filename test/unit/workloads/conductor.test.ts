@@ -63,7 +63,7 @@ describe("barrier", () => {
     const conductor = await stage.startConductor();
     const answers = await Promise.all(Array.from({ length: 8 }, (_, worker) => join(run, worker)));
     expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));
-    expect(conductor.output.match(/every worker is there/g)).toHaveLength(1);
+    expect(conductor.output.match(/all workers have joined/g)).toHaveLength(1);
   });
 
   test("the clock is told with the time of arrival and of answering", async () => {
@@ -181,7 +181,7 @@ describe("a volume that fills up", () => {
     expect((await join(run, 0)).status).toBe(200);
     await symlink("/dev/full", path.join(stage.folder, "data/runs", run, "state.json.part"));
     await until(
-      async () => /not be recorded.*ENOSPC/.test((await stage.status(run)).problem ?? ""),
+      async () => /not be injected or recorded.*ENOSPC/.test((await stage.status(run)).problem ?? ""),
       () => conductor.output,
     );
   });
@@ -193,7 +193,7 @@ describe("a volume that fills up", () => {
     const driver = await stage.startDriver(spec);
     expect(await driver.exitCode(), driver.output).toBe(4);
     expect(driver.output).toMatch(/events\.parquet.*507.*volume is full/);
-    expect(driver.output).not.toContain("trying again");
+    expect(driver.output).not.toContain("retrying");
   });
 
   test("a new run takes the place of the oldest complete ones, never of one under way", async () => {

@@ -184,14 +184,14 @@ test("conformance tries each operation at one member, and says what it does not 
     return findings.map(({ rule, problem }) => [rule, problem]);
   };
   expect(await problems()).toEqual([
-    ["it tells who leads", undefined],
-    ["a key that nobody wrote has no value", undefined],
-    ["what put writes is read", undefined],
+    ["it reports the leader", undefined],
+    ["a key that was never written has no value", undefined],
+    ["a value written by put can be read", undefined],
     ["count succeeds", undefined],
   ]);
   const [store] = stores;
   if (store !== undefined) store.values.set = () => store.values; // it forgets what it is told
-  expect(await problems()).toContainEqual(["what put writes is read", 'get finds null, not "first"']);
+  expect(await problems()).toContainEqual(["a value written by put can be read", 'get finds null, not "first"']);
 });
 
 test("the leader is the one whose id members tell, or the only one that says so itself", async () => {
@@ -281,7 +281,7 @@ test("doctor shows what each request is and what its answer means, writes first"
       (body: string, status = 200) =>
         meaning({ kind: "answer", status, body }),
   );
-  expect(role?.('{"id": "1", "leader": "2"}')).toBe("its id is 1, and the leader's 2");
+  expect(role?.('{"id": "1", "leader": "2"}')).toBe("its id is 1, and the leader's is 2");
   expect(() => put?.("no", 500)).toThrow("status 500");
   expect(get?.('{"kvs": [{"value": "dHJpZWQ="}]}')).toBe("the value tried");
   expect(get?.("{}")).toBe("no value");

@@ -19,7 +19,7 @@ test("a line counts from the given moment on", async () => {
   written(1_200, "snapshot 7");
   expect(await found).toBeUndefined();
   nowMs = 60_000;
-  expect(await events.until({ log: "snapshot" }, 1_000, 60_000, signal)).toContain("no member wrote the line");
+  expect(await events.until({ log: "snapshot" }, 1_000, 60_000, signal)).toContain("no member logged the line");
 });
 
 test("writes of all drivers count together", async () => {
@@ -60,7 +60,7 @@ test("an expression that has not come is told with its value, and so is a Promet
   expect(await asked(200, vector("1", "5"))).toBe("it waited for more than 5, and max(a) > 1 was 5");
   expect(await asked(200, vector("NaN"))).toContain("was NaN");
   expect(await asked(200, vector())).toContain("had no value");
-  expect(await asked(503, {})).toContain("Prometheus could not be asked: it answered 503");
+  expect(await asked(503, {})).toContain("Prometheus could not be queried: it returned 503");
 });
 
 /** Returns why a fault that waits for a pattern does not start after these lines. */

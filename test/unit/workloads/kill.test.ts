@@ -133,5 +133,5 @@ test("a deletion that is refused is told with the server's answer", async () => 
   stage.kubernetes.refuseDeletions = 403;
   const { faults } = await runWith([kill(0, 300, { ordinals: [2] })]);
   expect(faults[0]?.applied).toBe(false);
-  expect(faults[0]?.reason).toContain("the API server answers 403 to deleting pod kv-2");
+  expect(faults[0]?.reason).toContain("the API server returned 403 for deleting pod kv-2");
 });

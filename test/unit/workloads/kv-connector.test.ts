@@ -223,7 +223,7 @@ describe("looking connectors up", () => {
   test("by the system's name; what is missing is named", async () => {
     expect((await loadConnector("kv")).role).toBe(role);
     await expect(loadConnector("warp")).rejects.toThrow("workloads/warp/connector.ts cannot be loaded");
-    await expect(loadConnector("../cli")).rejects.toThrow("is no system name");
+    await expect(loadConnector("../cli")).rejects.toThrow("is not a valid system name");
     await expect(loadConnector("core")).rejects.toThrow("must export connect(spec, options)");
   });
 });

@@ -101,7 +101,7 @@ test("a member that is gone, or speaks otherwise, is an error that says so", asy
   const member = memberAt(1);
   const other = new Notes(member);
   member.feed.answer = (_, response) => void response.writeHead(503).end('{"code":"shutting_down"}');
-  await expect(followFeed(other, "", signal)).rejects.toThrow('answered 503 {"code":"shutting_down"}');
+  await expect(followFeed(other, "", signal)).rejects.toThrow('returned 503 {"code":"shutting_down"}');
   member.feed.answer = (_, response) => void response.writeHead(200).end("<html>\n");
   await expect(followFeed(other, "", signal)).rejects.toThrow(/JSON/);
 });

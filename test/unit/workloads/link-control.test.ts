@@ -168,7 +168,7 @@ test("an agent that is lost is noted, and the links are changed again once it is
   await until(() => first === undefined || agent.sockets.has(first)).toBe(false);
   await until(changed).toHaveLength(1);
   const { problems } = await control.end();
-  expect(problems.map(({ what }) => what)).toEqual([expect.stringMatching(/the agent of n1 was lost/)]);
+  expect(problems.map(({ what }) => what)).toEqual([expect.stringMatching(/the agent on n1 was lost/)]);
 });
 
 test("an agent that is lost again while links are changed is noted again", async () => {
@@ -181,8 +181,8 @@ test("an agent that is lost again while links are changed is noted again", async
   }
   const { problems } = await control.end();
   expect(problems.map(({ what }) => what)).toEqual([
-    expect.stringMatching(/the agent of n1 was lost/),
-    expect.stringMatching(/the agent of n1 was lost/),
+    expect.stringMatching(/the agent on n1 was lost/),
+    expect.stringMatching(/the agent on n1 was lost/),
   ]);
 });
 
@@ -192,7 +192,7 @@ test("pods that an agent has given up are noted, and it is told of them again", 
   await until(() => agent.state.length).toBe(3);
   const { problems } = await control.end();
   expect(problems.map(({ what }) => what)).toEqual([
-    "the agent of n1 may have left the links of kv-1 alone: its thread did not answer in time",
+    "the agent on n1 may not have changed the links of kv-1: its thread did not answer in time",
   ]);
 });
 

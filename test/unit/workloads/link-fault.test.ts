@@ -76,7 +76,7 @@ test("a fault that waits for an event acts when it comes, and does not without i
   const { applied, actedAtMs, plannedAtMs } = await evidenceWith([], async () => undefined);
   expect(applied).toBe(true);
   expect(plannedAtMs).toBeLessThanOrEqual(actedAtMs ?? 0);
-  const reason = "no member wrote the line that it waited for";
+  const reason = "no member logged the line that it waited for";
   expect(await evidenceWith([], async () => reason)).toMatchObject({ applied: false, actedAtMs: null, reason });
 });
 

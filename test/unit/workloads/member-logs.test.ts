@@ -173,7 +173,5 @@ test.each<[string, Step[], string, Partial<MemberLogsDependencies>?]>([
 });
 
 test("lines may be missing after a restart of the conductor, even if it had none before", async () => {
-  expect((await collected([{ log: one }], {}, "")).problem).toBe(
-    "the conductor was started again while the run lasted",
-  );
+  expect((await collected([{ log: one }], {}, "")).problem).toBe("the conductor restarted during the run");
 });

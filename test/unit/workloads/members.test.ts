@@ -180,7 +180,7 @@ describe("what cannot be is said, and changes nothing", () => {
     await conductor.post(4);
     await until(() => cluster.change !== null);
     expect((await conductor.state()).change).toEqual({ members: first(4), waitsFor: "member 3 is not connected" });
-    const reason = "a change from 3 to 4 members is under way; wait for it, or ask for 3 to give it up";
+    const reason = "a change from 3 to 4 members is in progress; wait for it, or request 3 to cancel it";
     expect(await conductor.post(5)).toMatchObject({ status: 409, body: expect.stringContaining(reason) });
     expect(await conductor.post(3)).toMatchObject({ status: 202 });
     await settledAt(3);
@@ -189,7 +189,7 @@ describe("what cannot be is said, and changes nothing", () => {
   test("a change while no majority serves", async () => {
     cluster.broken.add(0).add(1);
     const conductor = conduct();
-    const reason = "no majority of the members 0, 1, 2 serves";
+    const reason = "no majority of the members 0, 1, 2 is serving";
     expect(await conductor.post(5)).toMatchObject({ status: 503, body: expect.stringContaining(reason) });
     expect((await conductor.state()).problem).toBe(reason);
   });
@@ -199,7 +199,7 @@ describe("what cannot be is said, and changes nothing", () => {
     await until(() => cluster.record.NODES !== undefined);
     cluster.scale = 1;
     await until(() => cluster.scale === 3);
-    expect((await conductor.state()).problem).toMatch(/there cannot be 1 members.*there will be 3 again/);
+    expect((await conductor.state()).problem).toMatch(/there cannot be 1 members.*reverting to 3 members/);
     cluster.scale = 0;
     await until(async () => (await conductor.state()).problem?.includes("scaled to 0") === true);
     expect(cluster.scale).toBe(0);
@@ -210,6 +210,6 @@ describe("what cannot be is said, and changes nothing", () => {
   test("anything, for a network whose members cannot change", async () => {
     const answer = await serve(undefined).request("/members");
     expect(answer.status).toBe(400);
-    expect(await answer.text()).toContain("cannot change while it serves");
+    expect(await answer.text()).toContain("does not support membership changes");
   });
 });

@@ -48,7 +48,7 @@ export class ChaosMesh {
     } catch (error) {
       const left = await this.#remove(labels).then(() => "", messageOf);
       const isOld = messageOf(error).includes('unknown field "spec.rate"');
-      const reason = isOld ? "limits of bandwidth need Chaos Mesh 2.7 or later" : messageOf(error);
+      const reason = isOld ? "bandwidth limits need Chaos Mesh 2.7 or later" : messageOf(error);
       throw new Error([reason, left].filter(Boolean).join("; "));
     }
   }

@@ -64,7 +64,7 @@ export class LinkControl {
     this.#links = new WantedLinks(agents.profile);
     this.#agents = new Agents(agents, token, (node, reason) => {
       if (this.#ended.signal.aborted) return;
-      this.#note(`the agent of ${node} was lost, and with it all it did to links: ${reason}`);
+      this.#note(`the agent on ${node} was lost, along with all its changes to links: ${reason}`);
     });
     this.#cleared = this.#clear();
     this.#following = this.#follow();
@@ -202,7 +202,8 @@ export class LinkControl {
       const nowMs = this.#dependencies.now();
       this.#unlistedSinceMs ??= nowMs;
       if (nowMs - this.#unlistedSinceMs <= patienceMs) return; // agents hold the links of the pods they know
-      const what = "pods could not be listed, and the links of any that was replaced meanwhile were left alone";
+      const what =
+        "pods could not be listed, so the links of any pod that was replaced during that time were not changed";
       this.#note(`${what}: ${messageOf(error)}`);
     });
     if (found === undefined) return false;
@@ -283,7 +284,7 @@ export class LinkControl {
     const nowMs = this.#dependencies.now();
     for (const { node, pods, problems } of await this.#agents.report()) {
       for (const [pod, what] of Object.entries(problems)) {
-        this.#note(`the agent of ${node} may have left the links of ${pod} alone: ${what}`);
+        this.#note(`the agent on ${node} may not have changed the links of ${pod}: ${what}`);
         this.#failures.add(pod, what, nowMs); // it is told again at the next tick
       }
       for (const pod of this.#pods.values()) {
@@ -298,7 +299,7 @@ export class LinkControl {
   #note(what: string): void {
     const sinceMs = this.#periods.at(-1)?.fromAtMs ?? 0;
     if (this.#problems.some((known) => known.what === what && known.atMs >= sinceMs)) return;
-    log("warn", "links may not be as asked for", { what });
+    log("warn", "links may not be in the requested state", { what });
     this.#problems.push({ atMs: this.#dependencies.now(), what });
   }
 }

@@ -69,7 +69,7 @@ export function startTelemetry(task: TelemetryTask): Telemetry {
       metrics.close();
       result.spans.lost = result.spans.made - result.spans.exported;
       if (result.lastError !== null || result.spans.lost > 0) {
-        log("warn", "telemetry did not reach the collector; results are not concerned", { ...result });
+        log("warn", "telemetry did not reach the collector; results are not affected", { ...result });
       }
       return structuredClone(result);
     },

@@ -28,16 +28,16 @@ const mistakes: readonly (readonly [wrong: string, says: string, mended: string]
   [both.replace("runTime: 4", "run_time: 4").replace("users: 2", "users: 3"), "Write a multiple of 2", both],
   [small, "Add a Simulation", both],
   [both.replace("\n  ceramic: [{ipfs: {go: {}}}]", ""), "Write ipfs: {go: {}}", both],
-  [`${both}  logLevel: info\n`, "it is read over", both],
+  [`${both}  logLevel: info\n`, "it is ignored", both],
   [both.replace("replicas: 2", "replicas: 0"), "write 1 or more", both],
   [
     both.replace("{ipfs", "{storage: {size: much}, ipfs"),
     "such as",
     both.replace("{ipfs", "{storage: {size: 1Gi}, ipfs"),
   ],
-  [both.replace("go: {}", "go: {}, rust: {}"), "say how IPFS runs once", both],
+  [both.replace("go: {}", "go: {}, rust: {}"), "set only one of rust, go and kind", both],
   [both.replace("go: {}", "go: {}, image: a"), "it belongs inside", both.replace("go: {}", "go: {image: a}")],
-  [both.replace("name: small", "name: <yours>"), "write that", both],
+  [both.replace("name: small", "name: <yours>"), "is a placeholder", both],
   [both.replace("name: small", "name: Small"), "lower-case letters", both],
   [both.replace("replicas: 2", "replicas: 2\n  monitoring: {podMonitor: true}"), "write {enabled: true}", both],
   [basic, "Name the Network's file too", both],
@@ -79,7 +79,7 @@ test("every error text of schema/keramik has an example here", () => {
   const told = mistakes.flatMap(([wrong]) => toldOf(wrong)).map(({ rule }) => rule);
   const missing = errorTexts("schema/keramik")
     .filter(({ place }) => !/(changes|missing-network)\.ts/.test(place)) // about what a command is given, with tests of their own
-    .filter(({ pattern }) => !pattern.test("it is read over: this run has the Simulation in a.yaml.")) // of two files
+    .filter(({ pattern }) => !pattern.test("it is ignored: this run uses the Simulation in a.yaml.")) // of two files
     .filter(({ pattern }) => !told.some((rule) => pattern.test(rule)));
   expect(missing.map(({ place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
 });

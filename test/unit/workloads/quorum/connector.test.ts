@@ -123,7 +123,7 @@ describe("beside a raw sender", () => {
       reference_rate: { value: 500 },
       reference_ratio: {
         value: 0.8,
-        note: "the driver got 400/s with 0.80 ms of CPU each through, a raw sender 500/s with 0.10 ms of CPU each, in 3 windows of 1000 transfers.",
+        note: "the driver achieved 400/s with 0.80 ms of CPU each, a raw sender 500/s with 0.10 ms of CPU each, in 3 windows of 1000 transfers.",
         reference: {
           ...{ windows: 3, transfers: 1_000, ratio: 0.8 },
           ...{ raw: { rate: 500, cpu_ms: 0.1 }, connector: { rate: 400, cpu_ms: 0.8 } },
@@ -363,7 +363,7 @@ describe("feeds", () => {
 
 describe("setting up", () => {
   test("no credentials, and fewer accounts than workers, are refused", async () => {
-    await expect(connect(specOf(), { worker: 0 })).rejects.toThrow("gives no credentials");
+    await expect(connect(specOf(), { worker: 0 })).rejects.toThrow("provides no credentials");
     const second = connect(specOf(["transfer"], 2), { worker: 1, credentials: folder });
     await expect(second).rejects.toThrow("1 accounts leave none for worker 1 of 2");
   });
