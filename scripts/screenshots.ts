@@ -1,5 +1,5 @@
 /**
- * Makes the pictures of the README anew, from two runs of this version: `npx orrery run examples/kv.yaml`, twice, then
+ * Creates the screenshots in docs/, from two runs of this version: `npx orrery run examples/kv.yaml`, twice, then
  * `node scripts/screenshots.ts`. That of the racecourse comes from its test: `ORRERY_SCREENSHOTS=docs npm run test:all -- quorum-variants`.
  */
 import { basename, resolve } from "node:path";

@@ -15,7 +15,7 @@ import { type DockerEngine, dockerEngine } from "./engine.ts";
 import { makeNodeImage, nodeImage } from "./node-image.ts";
 
 /**
- * The second row of the table in docs/installation.md: a user who is not root, with Node.js, Docker and no compiler. It does not prove that
+ * docs/installation.md, second row: a user who is not root, with Node.js, Docker and no compiler. It does not prove that
  * official images of compilers build ours, nor that the tools can be downloaded: both come from this machine.
  */
 describe("a user with Node.js and Docker", () => {
