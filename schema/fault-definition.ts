@@ -29,6 +29,8 @@ export interface FaultTraits {
   readonly erases?: "memory" | "volumes";
   /** An action changes the number of members, or their version one member at a time. */
   readonly changes?: "membership" | "version";
+  /** Timestamps that members report are wrong during the fault. */
+  readonly shiftsClocks?: boolean;
   readonly needs?: readonly FaultNeed[];
 }
 

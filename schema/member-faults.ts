@@ -113,6 +113,7 @@ const clock = define({
     const speed = drift === 0 ? [] : `${ratio(Math.abs(drift))} too ${drift < 0 ? "slow" : "fast"}`;
     return `clock ${[offset, speed].flat().join(", ")}`.trim();
   },
+  shiftsClocks: true,
   canLoseData: true,
   needs: ["agents", "x86-64"],
   search: { rank: 1 },

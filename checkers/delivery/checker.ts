@@ -67,7 +67,8 @@ const intervalOf = ({ workload: { parameters } }: Experiment): number =>
   "interval" in parameters ? parameters.interval : 0;
 
 function pairProblem(peers: number, [writer, reader]: readonly string[]): string | undefined {
-  if (peers > mostPairedPeers) return `pairwise metrics are not available for ${peers} peers; the limit is ${mostPairedPeers}.`;
+  if (peers > mostPairedPeers)
+    return `pairwise metrics are not available for ${peers} peers; the limit is ${mostPairedPeers}.`;
   if (reader === undefined || reader === writer) return "it is measured from one peer to another, as in 0.1.";
   const missing = [writer, reader].find((ordinal) => Number(ordinal) >= peers);
   return missing === undefined ? undefined : `there is no peer ${missing} among ${peers}.`;

@@ -1,4 +1,5 @@
 import { changesOfNumber } from "../../schema/actions.ts";
+import { faultTraits } from "../../schema/faults.ts";
 import { found } from "../../schema/fixes.ts";
 import { anyPercentile, splitMetric } from "../../schema/metric-names.ts";
 import type { BuiltInChecker } from "../checker.ts";
@@ -70,7 +71,7 @@ export const replication: BuiltInChecker<FollowedWrites | null> = {
     return found(
       ...faults.map(
         ({ kind }, index) =>
-          kind === "clock" && {
+          faultTraits[kind].shiftsClocks === true && {
             path: `faults[${index}]`,
             rule: "members tell by their own clocks when a write reached them, which observe.replication relies on.",
             fix: [{ [`faults[${index}]`]: null }, "follow writes in a run of its own"],

@@ -183,6 +183,7 @@ export const mistakes: readonly Mistake[] = [
     (promql): Mistake => ["kv", { objectives: [{ promql, max: 1 }] }],
   ),
   ["kv", { objectives: [{ promql: "max(a)", max: "1s" }] }],
+  ["kv", { objectives: [{ promql: "mad_over_time(a[30s])", max: 1 }] }, { objectives: [{ promql: "max(a)", max: 1 }] }],
   ...["(panic", '|= "panic"', "panic\\|fatal", "a || b"].map(
     (log): Mistake => ["kv", { objectives: [{ log, max: 0 }] }],
   ),
