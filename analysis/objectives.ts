@@ -48,7 +48,7 @@ function judgedValue(objective: Objective, metrics: Metrics, run: WholeRun | nul
 
 function whyMissed({ kind, min, max }: Objective, value: number): string | undefined {
   if (Number.isNaN(value)) {
-    return "the value is no number";
+    return "the value is not a number";
   }
   if (min !== undefined && value < min) {
     return `${formatMetric(kind, value)} is less than ${formatMetric(kind, min)}`;
@@ -61,10 +61,10 @@ function whyMissed({ kind, min, max }: Objective, value: number): string | undef
 function whyNoValue(objective: Objective, run: WholeRun | null): string {
   const { metric, promql, log } = objective;
   if (run === null) {
-    return "the results are not whole";
+    return "the results are incomplete";
   }
   if (promql !== undefined) return worstValue(objective, run) === undefined ? "it had no value" : "it was infinite";
-  if (log !== undefined) return "no lines were kept";
+  if (log !== undefined) return "no log lines were collected";
   const why = whyNoRunValue(metric, run) ?? ownValue(metric, run);
   if (typeof why === "string") {
     return why;

@@ -217,12 +217,13 @@ function remarksOn({ experiment, spec }: RunData, whole: WholeRun | null): Reaso
   if (experiment?.objectives.length === 0) {
     const text =
       "The experiment has no objectives, so the verdict says only that the run is valid and that most operations succeeded.";
-    add("no-objectives", text, "Write what the network must achieve under objectives.");
+    add("no-objectives", text, "List the requirements for the network under objectives.");
   }
   if (spec?.arrival.kind === "closed") {
     const text =
       "Arrival is closed: users wait for answers, so a slow network is sent less and its latencies look better than with open arrival.";
-    const fix = "Compare this run with closed ones only; give arrival a rate to see what a fixed load would see.";
+    const fix =
+      "Compare this run only with other closed-arrival runs; set a rate in arrival to measure under a fixed load.";
     add("closed-arrival", text, fix);
   }
   if (whole?.halt !== undefined) {
@@ -230,7 +231,7 @@ function remarksOn({ experiment, spec }: RunData, whole: WholeRun | null): Reaso
     const at = formatMs(Math.max(0, fromMs - whole.measureFromMs));
     const text = `The network halted for ${formatMs(forMs)}, ${at} into the measure phase: writes waited and none got through.`;
     const fix =
-      "Faults may have left too few members for it to go on, or members may have elected for long: see what they logged at that time.";
+      "Faults may have left too few members to make progress, or an election may have taken long. Read the members' logs for that time.";
     add("halt", text, fix);
   }
   return remarks;

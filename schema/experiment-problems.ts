@@ -54,7 +54,7 @@ function timeProblems(
     const earlier = { [`${path}.at`]: orLess(`${Math.floor(phases.measure / 2)}ms`) };
     return [{ path: `${path}.at`, rule: `the ${what} starts ${at} ${after}`, fix: [earlier, longer] }];
   }
-  const fix = ["start it earlier", "let it last shorter", longer];
+  const fix = ["start it earlier", "shorten its duration", longer];
   return at + lasts < phases.measure
     ? []
     : [{ path: `${path}.for`, rule: `the fault ends ${at + lasts} ${after}`, fix }];
@@ -111,7 +111,7 @@ function measuredMemberProblems({ network, faults, actions }: Experiment): Findi
     ? []
     : measured.map((path) => ({
         path,
-        rule: "it is measured at all members for the whole run, and actions change who they are.",
+        rule: "it is measured at all members for the whole run, and actions change the set of members.",
         fix: { [path]: null },
       }));
 }
@@ -138,7 +138,7 @@ const observeProblems = ({ observe }: Experiment): Finding[] =>
         observe[name] &&
         !observe.prometheus && {
           path: `observe.${name}`,
-          rule: "it shows what Prometheus keeps, and observe.prometheus is off.",
+          rule: "it shows Prometheus data, but observe.prometheus is off.",
           fix: { "observe.prometheus": true },
         },
     ),

@@ -22,10 +22,10 @@ const runMetrics: Readonly<Record<string, MetricDefinition>> = {
     kind: "ratio",
     text: "successful answers that came in the measure phase / operations that were due in it",
   },
-  restarts: { kind: "count", text: "times that a member's program ended by itself" },
+  restarts: { kind: "count", text: "number of times that a member's program exited unexpectedly" },
   failover: {
     kind: "duration",
-    text: "from a fault until writes were served as before; the longest over all faults",
+    text: "time from a fault until writes were back to normal; the longest over all faults",
     ofFaults: true,
     floor: 100, // shorter outages are not seen
   },
@@ -44,8 +44,8 @@ const runMetrics: Readonly<Record<string, MetricDefinition>> = {
 
 /** Metrics and what they are, for docs/results.md. */
 export const metricTexts: Readonly<Record<string, string>> = {
-  "<operation>.latency": "from when the operation was due until its answer",
-  "<operation>.inclusion": "the same until the driver saw a block with it",
+  "<operation>.latency": "time from when the operation was due until its answer",
+  "<operation>.inclusion": "time from when the operation was due until the driver saw it in a block",
   "<operation>.rate": "successful answers that came in the measure phase, per second, whenever they were due",
   ...Object.assign({}, ...builtInCheckers.map(({ metricFamily }) => metricFamily?.texts)),
   ...Object.fromEntries(

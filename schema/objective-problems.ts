@@ -130,7 +130,7 @@ function missingProblems(experiment: Experiment, system: AnySystem, { metric, pl
   if (own?.parameter !== undefined && parameters[own.parameter] === undefined) {
     const [schema = {}] = nodesAt(writtenJsonSchema(system.parameters), [own.parameter]);
     problems.push({
-      rule: `nothing asks for it, so ${metric} would have no value.`,
+      rule: `the experiment does not enable this measurement, so ${metric} would have no value.`,
       fix: [{ [`workload.parameters.${own.parameter}`]: sampleOf(schema) }, drop],
     });
   }
@@ -275,7 +275,7 @@ function lateFaults({ workload: { phases }, faults, actions }: Experiment, { met
     ? []
     : [
         {
-          rule: `the measure phase ends ${leftMs} ms after the last fault, which may be too soon to say what it did.`,
+          rule: `the measure phase ends ${leftMs} ms after the last fault, which may be too soon to measure its effect.`,
           fix: { "workload.phases.measure": orMore(`${phases.measure - leftMs + failoverNeeds.onsetMs}ms`) },
         },
       ];
@@ -286,7 +286,7 @@ const unseenOutages = ({ metric, place, max = Number.POSITIVE_INFINITY }: Placed
   metric === "failover" && max < failoverNeeds.shortestMs
     ? [
         {
-          rule: `outages under ${failoverNeeds.shortestMs} ms are not told from noise, so no run could show that failover takes at most ${max} ms.`,
+          rule: `outages under ${failoverNeeds.shortestMs} ms cannot be distinguished from noise, so no run could show that failover takes at most ${max} ms.`,
           fix: { [`${place}.max`]: orMore(`${failoverNeeds.shortestMs}ms`) },
         },
       ]

@@ -35,13 +35,18 @@ export const eventColumns = [
   { name: "completed_us", type: "INT64", nullable: false, description: "when it was answered or given up" },
   { name: "outcome", type: "STRING", nullable: false, description: "ok, or the error code" },
   { name: "attempts", type: "INT32", nullable: false, description: "members tried" },
-  { name: "key", type: "STRING", nullable: true, description: "key it read or wrote; null where that is not told" },
+  {
+    name: "key",
+    type: "STRING",
+    nullable: true,
+    description: "key it read or wrote; null if the connector does not report it",
+  },
   {
     name: "value",
     type: "INT64",
     nullable: true,
     description:
-      "number that stands for the value read or written, negative for one that an earlier run has left; null for none, as after a delete",
+      "number that identifies the value read or written, negative for a value left by an earlier run; null for none, as after a delete",
   },
   {
     name: "effect",

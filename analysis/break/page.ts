@@ -21,7 +21,7 @@ export function searchSections(
   const finding = (one: Found): Html => {
     const summary = summaries.get(one.run);
     return html`<h3>${wordsOf(one.what)}</h3>
-<p>${shareText(one)}: ${one.faults}. ${one.text}. <a href="${linkTo(one.run)}">Its clearest run</a>. <code>orrery run ${one.file}</code> shows it again.</p>
+<p>${shareText(one)}: ${one.faults}. ${one.text}. <a href="${linkTo(one.run)}">Its clearest run</a>. <code>orrery run ${one.file}</code> reproduces it.</p>
 ${summary === undefined ? nothing : timeline(summary, `timeline-${one.what}`)}`;
   };
   const pairs = triedPairs(record);
@@ -37,14 +37,14 @@ ${summary === undefined ? nothing : timeline(summary, `timeline-${one.what}`)}`;
       id: "tried",
       title: "Tried",
       content: html`${table(
-        `How often each fault acted in runs that tell something. ${confidenceText}`,
-        ["fault", "acted:", "nothing broke:", "ruled out"],
+        `How often each fault was injected in conclusive runs. ${confidenceText}`,
+        ["fault", "injected:", "nothing broke:", "ruled out"],
         triedFaults(record).map((fault) => [fault.name, fault.acted, fault.held, ruledOutText(fault)]),
       )}
 ${
   kinds.length === 0
     ? nothing
-    : matrix("How often a fault (column) came next after another one (row)", "first", kinds, (first, second) => {
+    : matrix("How often a fault (column) directly followed another (row)", "first", kinds, (first, second) => {
         const count = pairs.get(`${first}, ${second}`);
         return count === undefined ? undefined : { text: String(count), share: count / most };
       })
@@ -54,13 +54,13 @@ ${
       id: "runs",
       title: "Runs",
       content: table(
-        `${plural(record.runs.length, "run")} in the order they were made`,
+        `${plural(record.runs.length, "run")} in chronological order`,
         ["run", "faults:", "broke"],
         record.runs.map(({ run, seen, against }) => [
           html`<a href="${linkTo(run)}">${run}</a>`,
           seen?.faults.length ?? 0,
           seen?.broken.map(({ what }) => wordsOf(what)).join(", ") ||
-            (seen?.tells === true ? "nothing" : `tells nothing (${against.join(", ")})`),
+            (seen?.tells === true ? "nothing" : `inconclusive (${against.join(", ")})`),
         ]),
       ),
     },

@@ -43,6 +43,6 @@ const actedIn = (seen: StudyRun["seen"]) =>
 /** The highest share of cases in which a fault can break the network though it never did, with 95 % confidence. */
 export const ruledOut = (held: number): number => 1 - 0.05 ** (1 / held);
 
-/** `breaks it in over 3 % of cases`: what can no longer be. */
+/** `failure in over 3 % of cases`: what can no longer be. */
 export const ruledOutText = ({ held }: Pick<TriedFault, "held">): string =>
-  held === 0 ? "nothing" : `breaks it in over ${formatRatio(ruledOut(held), 0)} of cases`;
+  held === 0 ? "nothing" : `failure in over ${formatRatio(ruledOut(held), 0)} of cases`;

@@ -2,7 +2,7 @@ import type { Found, StudyRecord } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
 import { ruledOutText, triedFaults, triedPairs } from "./tried.ts";
 
-export const confidenceText = "What is ruled out is so with 95 % confidence.";
+export const confidenceText = "Failure rates are ruled out with 95 % confidence.";
 
 /** `lost-writes` becomes `Lost writes`. */
 export const wordsOf = (what: string): string => (what.charAt(0).toUpperCase() + what.slice(1)).replaceAll("-", " ");
@@ -12,8 +12,8 @@ export function searchLead(record: StudyRecord): string {
   const { found = [], runs } = record;
   const tried = triedFaults(record);
   const acted = tried.reduce((sum, fault) => sum + fault.acted, 0);
-  const untold = runs.filter(({ seen }) => seen?.tells !== true && (seen?.broken.length ?? 0) === 0).length;
-  const invalid = untold === 0 ? "" : `; ${untold} tell nothing`;
+  const inconclusive = runs.filter(({ seen }) => seen?.tells !== true && (seen?.broken.length ?? 0) === 0).length;
+  const invalid = inconclusive === 0 ? "" : `; ${inconclusive} inconclusive`;
   const effort = `${plural(acted, "fault")} in ${plural(runs.length, "run")}${invalid}`;
   if (found.length === 0) return `Nothing broke it: ${effort}.`;
   return `${found.map(({ what }) => wordsOf(what)).join(", ")}: ${effort}.`;
@@ -31,8 +31,8 @@ export function searchText(record: StudyRecord): string {
     `    orrery run ${one.file}`,
   ]);
   const tried = triedFaults(record).map(
-    (fault) => `  ${fault.name}: acted ${plural(fault.acted, "time")}; ruled out: ${ruledOutText(fault)}`,
+    (fault) => `  ${fault.name}: injected ${plural(fault.acted, "time")}; ruled out: ${ruledOutText(fault)}`,
   );
-  const pairs = `${plural(triedPairs(record).size, "pair")} of kinds came one after the other. ${confidenceText}`;
+  const pairs = `${plural(triedPairs(record).size, "pair")} of fault kinds ran in sequence. ${confidenceText}`;
   return [searchLead(record), "", ...(found.length > 0 ? findings : [...tried, "", pairs])].join("\n");
 }

@@ -23,15 +23,19 @@ export const clockCheck: Check<WholeRun> = (run, found) => {
   const worst = Math.max(0, ...workers.map(({ result }) => result.clock.roundTripMs));
   const drifts = workers.flatMap(({ result }) => clockDriftMs(result) ?? []);
   const drift =
-    drifts.length === 0 ? "" : ` and moved by at most ${formatMs(Math.max(...drifts.map(Math.abs)))} in the run`;
-  return `Every worker's clock is known to ${formatMs(worst / 2)}${drift}.`;
+    drifts.length === 0 ? "" : ` and drifted by at most ${formatMs(Math.max(...drifts.map(Math.abs)))} in the run`;
+  return `Every worker's clock offset is known to within ${formatMs(worst / 2)}${drift}.`;
 };
 
 function checkRoundTrip({ index, result }: WorkerData, found: Findings): void {
   const { roundTripMs } = result.clock;
   if (roundTripMs > thresholds.clockRoundTripWarnMs) {
     const severity = roundTripMs > thresholds.clockRoundTripMs ? "failure" : "warning";
-    found.add(severity, `worker ${index}'s clock is known to ${formatMs(roundTripMs / 2)} only.`, fixes.nearer);
+    found.add(
+      severity,
+      `worker ${index}'s clock offset is only known to within ${formatMs(roundTripMs / 2)}.`,
+      fixes.nearer,
+    );
   }
 }
 
@@ -40,8 +44,11 @@ function resolutionOf({ objectives }: WholeRun): { readonly limitMs: number; rea
   const bounds = objectives.flatMap(({ metric, max }) => (metric === "failover" && max !== undefined ? max : []));
   const limitMs = Math.min(thresholds.clockMovedMs, ...bounds.map((bound) => bound * thresholds.clockShareOfBound));
   return limitMs < thresholds.clockMovedMs
-    ? { limitMs, judged: `failover, judged to ${formatMs(Math.min(...bounds))}, cannot be placed so finely` }
-    : { limitMs, judged: "phases and faults of the plan cannot be placed on them" };
+    ? {
+        limitMs,
+        judged: `failover cannot be timed precisely enough for its objective of ${formatMs(Math.min(...bounds))}`,
+      }
+    : { limitMs, judged: "operations cannot be aligned with the planned phases and faults" };
 }
 
 /** Drift of a worker's clock from the conductor's between the two exchanges, ms; null with one exchange. */
@@ -58,12 +65,12 @@ function checkMovement(
   const { clock, node } = result;
   const drift = clockDriftMs(result);
   if (drift === null) {
-    const text = `worker ${index}'s clock was compared before the run only, so nothing is known of its drift.`;
+    const text = `worker ${index}'s clock was only compared before the run, so its drift is unknown.`;
     found.warning(text, fixes.unanswered);
   } else {
     const doubtMs = (clock.roundTripMs + (clock.end?.roundTripMs ?? 0)) / 2;
     const provenMs = Math.abs(drift) - doubtMs;
-    const text = `worker ${index}'s clock (${node}) moved ${formatMs(Math.abs(drift))} ± ${formatMs(doubtMs)} against the conductor's during the run`;
+    const text = `worker ${index}'s clock (${node}) drifted ${formatMs(Math.abs(drift))} ± ${formatMs(doubtMs)} against the conductor's during the run`;
     if (provenMs > limitMs) {
       found.failure(`${text}: ${judged}.`, fixes.steady);
     } else if (provenMs > thresholds.clockRoundTripWarnMs / 2) {
@@ -72,7 +79,7 @@ function checkMovement(
   }
   const stepMs = Math.abs(clock.wallStepMs ?? 0);
   if (stepMs > thresholds.clockMovedMs) {
-    const text = `the wall clock of ${node} was set by ${formatMs(stepMs)} during the run, or the machine slept: times that programs there noted before and after do not compare.`;
+    const text = `the wall clock of ${node} was set by ${formatMs(stepMs)} during the run, or the machine slept: timestamps from before and after are not comparable.`;
     found.failure(text, fixes.steady);
   }
 }
@@ -80,7 +87,7 @@ function checkMovement(
 function checkPhases({ index, result }: WorkerData, spec: RunSpec, startAtMs: number, found: Findings): void {
   const besideMs = result.startAtMs - startAtMs;
   if (Math.abs(besideMs) > thresholds.clockSlackMs) {
-    found.failure(`worker ${index} started ${formatMs(besideMs)} beside the shared start.`, fixes.again);
+    found.failure(`worker ${index} started ${formatMs(besideMs)} off the shared start time.`, fixes.again);
     return;
   }
   const measure = result.phases.find(({ name }) => name === "measure");

@@ -95,7 +95,7 @@ export const sampleCheck: Check<WholeRun> = (run, found) => {
     const needed = operationsNeeded(wanted.percentile);
     const count = measuredOperations(run, wanted);
     if (count < needed) {
-      const text = `the objective on ${metric} rests on ${plural(count, "operation")}; it needs ${formatCount(needed)}, so that ${minBeyondPercentile} lie beyond it.`;
+      const text = `the objective on ${metric} is based on ${plural(count, "operation")}; it needs ${formatCount(needed)}, so that ${minBeyondPercentile} lie beyond it.`;
       found.failure(text, more);
     }
   }
@@ -115,18 +115,18 @@ export const failoverCheck: Check<WholeRun> = (run, found) => {
   const coarsest = Math.max(0, ...failovers.map((failover) => failover.thresholdMs ?? 0));
   const gapMs = writeGapMs(run);
   if (failovers.some(({ state }) => state === "unknown")) {
-    const text = "failover is unknown: too few writes came before the fault to say what is usual.";
+    const text = "failover is unknown: too few writes preceded the fault to establish normal latency.";
     found.add(judged.length > 0 ? "failure" : "warning", text, later);
   }
   if (bounds.length > 0) checkWatched(run, strictest, gapMs, found);
   // Failover is known to one gap between writes, so one that is longer by more than that is a miss for certain.
   const { failover = Number.POSITIVE_INFINITY } = run.metrics;
   if (gapMs > strictest && failover <= strictest + gapMs) {
-    const text = `writes were due every ${formatMs(gapMs)}, so shorter outages may not show, but failover is to be at most ${formatMs(strictest)}.`;
+    const text = `writes were due every ${formatMs(gapMs)}, so shorter outages may go undetected, but the failover objective is at most ${formatMs(strictest)}.`;
     found.failure(text, faster);
   }
   if (coarsest > strictest) {
-    const text = `outages under ${formatMs(coarsest)} do not stand out from this run's noise, but failover is to be at most ${formatMs(strictest)}.`;
+    const text = `outages under ${formatMs(coarsest)} do not stand out from this run's noise, but the failover objective is at most ${formatMs(strictest)}.`;
     found.failure(text, quieter);
   }
   return `Writes slower than ${formatMs(coarsest)} stand out.`;

@@ -32,7 +32,7 @@ export const saturationCheck: Check<WholeRun> = (run, found) => {
   const late = workers.map((worker) => ({ worker, byMs: latenessOf(worker) }));
   for (const { worker, byMs } of late) checkOwnDelay(worker, byMs, run, found);
   const lateness = Math.max(0, ...late.map(({ byMs }) => nearestRank(byMs, 0.99) ?? 0));
-  return `${formatRatio(offered === 0 ? 0 : sent / offered)} of ${formatCount(offered)} operations due were sent, 99 % of them within ${formatMs(lateness)} of their time.`;
+  return `${formatRatio(offered === 0 ? 0 : sent / offered)} of ${formatCount(offered)} operations due were sent, 99 % of them within ${formatMs(lateness)} of their due time.`;
 };
 
 /** Open arrival fixes how much is offered; less means the driver fell behind its own schedule. */
@@ -98,7 +98,7 @@ function checkOwnDelay(worker: WorkerData, lateByMs: Float64Array, run: WholeRun
       found.failure(`the objective on ${metric} is missed, but ${share(percentile)}.`, relieve, "machine");
     }
   } else if (excessive("p99")) {
-    found.warning(`${share("p99")}: that tail is more the driver's than the network's.`, relieve, "machine");
+    found.warning(`${share("p99")}: the driver causes more of that tail latency than the network.`, relieve, "machine");
   }
 }
 
@@ -117,7 +117,7 @@ export const busyCheck: Check<WholeRun> = ({ spec, workers }, found) => {
     const { cpu, eventLoopDelayMs, maxInFlight, inFlightLimit = Number.POSITIVE_INFINITY } = result.health;
     const { usedSeconds = 0, throttledSeconds = 0, limitCores = null } = cpu ?? {};
     if (eventLoopDelayMs.p99 > thresholds.eventLoopDelayMs) {
-      const text = `worker ${index}'s event loop was held up ${formatMs(eventLoopDelayMs.p99)} (p99).`;
+      const text = `worker ${index}'s event loop was delayed by ${formatMs(eventLoopDelayMs.p99)} (p99).`;
       found.warning(text, relieve, "machine");
     }
     const used = limitCores === null ? 0 : (1000 * usedSeconds) / (limitCores * measureMs);
@@ -131,7 +131,7 @@ export const busyCheck: Check<WholeRun> = ({ spec, workers }, found) => {
     }
     const throttled = (1000 * throttledSeconds) / measureMs;
     if (throttled > thresholds.maxThrottledShare) {
-      const text = `worker ${index} stood throttled for ${formatRatio(throttled)} of the measure phase.`;
+      const text = `worker ${index} was throttled for ${formatRatio(throttled)} of the measure phase.`;
       found.warning(text, relieve, "machine");
     }
   }

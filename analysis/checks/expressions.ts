@@ -49,7 +49,7 @@ export const expressionsCheck: Check<WholeRun> = (run, found) => {
   const judged = run.objectives.filter(({ promql }) => promql !== undefined);
   if (judged.length === 0) return null;
   if (run.observed === null) {
-    found.failure("The data of Prometheus could not be collected: metrics.json is missing.", fixes.prometheus);
+    found.failure("Prometheus data could not be collected: metrics.json is missing.", fixes.prometheus);
     return "";
   }
   const gaps = new Findings();

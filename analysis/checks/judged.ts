@@ -38,7 +38,7 @@ function whyUnjudged(metric: string, run: WholeRun): string | undefined {
   }
   const own = parsed?.own;
   return own !== undefined && own.operations === undefined && !isMeasured(metric, run)
-    ? "nobody measured it"
+    ? "it was not measured"
     : undefined;
 }
 

@@ -21,7 +21,7 @@ export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
     return null;
   }
   if (network === undefined) {
-    found.failure("links between members were to be changed, and there is no measurement of them.", fixes.agents);
+    found.failure("the experiment changes links between members, but the links were not measured.", fixes.agents);
     return "";
   }
   const periods = linkPeriods(network, faults);
@@ -52,7 +52,7 @@ function summaryOf(periods: readonly LinkPeriod[], comparisons: readonly Compari
   const farthest = comparisons
     .filter(({ aspect }) => aspect === "delay")
     .flatMap(({ asked, readings: judged }) => judged.map(({ addedMs }) => Math.abs((addedMs ?? asked) - asked)));
-  return `${formatCount(probes)} probes over ${plural(links, "link")} found what was asked for, delays to within ${formatMs(Math.max(0, ...farthest))} at the median.`;
+  return `${formatCount(probes)} probes over ${plural(links, "link")} matched the configuration, with delays within ${formatMs(Math.max(0, ...farthest))} at the median.`;
 }
 
 /** Reports pods whose probe counts are incomplete. Their links are not judged, so a fault on these links is not proved. */
@@ -99,17 +99,17 @@ function differs(aspect: LinkAspect, asked: number, reading: LinkReading): strin
   const { link } = reading;
   const found = aspects[aspect].measured(reading);
   if (aspect === "cut") {
-    return `was to be cut, but ${formatCount(link.received)} of ${plural(link.sent, "probe")} came through`;
+    return `should have been cut, but ${formatCount(link.received)} of ${plural(link.sent, "probe")} came through`;
   }
   const { noun } = aspectWords[aspect];
   if (found === null) {
-    return `was to have ${noun} of ${aspectText(aspect, asked)}, and nothing was measured`;
+    return `should have had ${noun} of ${aspectText(aspect, asked)}, but nothing was measured`;
   }
   const measured = `had ${noun} of ${aspectText(aspect, found)}`;
   if (asked > 0) {
     return `${measured}, ${aspectText(aspect, Math.abs(found - asked))} off the ${aspectText(aspect, asked)} asked for`;
   }
-  return `${measured}, and ${link.shape === undefined ? "was to be left alone" : "none was asked for"}`;
+  return `${measured}, and ${link.shape === undefined ? "should have been unchanged" : "none was asked for"}`;
 }
 
 /** For shares of packets that only all links together show to be wrong. */
@@ -132,11 +132,11 @@ interface NamedChange extends LinkChange {
 function checkProven({ name, ...change }: NamedChange, comparisons: readonly Comparison[], found: Findings): void {
   const outcomes = outcomesOf(change, comparisons);
   if (outcomes.length > 0 && outcomes.every(({ probes }) => probes === 0)) {
-    found.failure(`${name}: nobody measured the links that it was on.`, fixes.agents);
+    found.failure(`${name}: the affected links were not measured.`, fixes.agents);
     return;
   }
   for (const { aspect, asked, probes, state } of outcomes) {
-    const text = `${name}: ${plural(probes, "probe")} cannot tell ${aspectWords[aspect].noun} of ${aspectText(aspect, asked.most)} from none.`;
+    const text = `${name}: ${plural(probes, "probe")} cannot distinguish ${aspectWords[aspect].noun} of ${aspectText(aspect, asked.most)} from none.`;
     if (state === "unproven") found.warning(text, fixes.longer);
   }
 }
@@ -158,7 +158,7 @@ function checkReplacements(
     const goneAtMs = watched?.pods.find(({ uid }) => uid === replacementUid)?.goneAtMs ?? toAtMs;
     const lateMs = Math.min(changedAtMs, goneAtMs) - Math.max(fromAtMs, readyAtMs);
     if (lateMs > mostUnchangedMs) {
-      const text = `${name}: the pod that took the place of ${pod} served for ${formatTenths(lateMs)} without it.`;
+      const text = `${name}: the pod that replaced ${pod} served for ${formatTenths(lateMs)} without it.`;
       found.failure(text, fixes.agents);
     }
   }
@@ -168,7 +168,7 @@ function checkReplacements(
 function checkOthers(periods: readonly LinkPeriod[], measureFromMs: number, found: Findings): void {
   const [worst] = periods.toSorted((a, b) => b.wanderMs - a.wanderMs);
   if (worst !== undefined && worst.wanderMs > linkTolerances.delayMs) {
-    const text = `${whenText(worst, measureFromMs)}, links that were left alone had their packets ${formatMs(worst.wanderMs)} later than usual at the median, and delays are known to that only.`;
+    const text = `${whenText(worst, measureFromMs)}, unchanged links delivered packets ${formatMs(worst.wanderMs)} later than usual at the median, which limits the accuracy of measured delays.`;
     found.warning(text, fixes.quieter, "machine");
   }
 }
@@ -180,7 +180,10 @@ function checkOthers(periods: readonly LinkPeriod[], measureFromMs: number, foun
 function checkProfile({ periods }: NetworkEvidence, name: string, measureFromMs: number, found: Findings): void {
   const first = periods.find(isChanged);
   if (first === undefined || first.fromAtMs > measureFromMs) {
-    found.failure(`nobody saw the profile ${name} on the links when the measure phase began.`, fixes.restarted);
+    found.failure(
+      `the profile ${name} was not confirmed on the links when the measure phase started.`,
+      fixes.restarted,
+    );
   }
 }
 
@@ -194,7 +197,7 @@ function checkAgents(
   found: Findings,
 ): void {
   for (const { node, overrun } of agents) {
-    const text = `${plural(overrun, "packet")} to pods on ${node} got lost because the fault agent could not keep up.`;
+    const text = `${plural(overrun, "packet")} to pods on ${node} were lost because the fault agent could not keep up.`;
     if (overrun > 0) found.failure(text, fixes.quieter, "machine");
   }
   const changed = periods.filter(isChanged);
@@ -205,7 +208,7 @@ function checkAgents(
     return isDuring && !replaced.some((pod) => what.split(/[^\w.-]+/).includes(pod));
   });
   for (const what of new Set(during.map((problem) => problem.what))) {
-    found.failure(`links may not have been as asked for: ${what}.`, fixes.agents);
+    found.failure(`links may not have been as configured: ${what}.`, fixes.agents);
   }
-  if (!undisturbed) found.warning("nobody saw all links as they were before when the run ended.", fixes.restore);
+  if (!undisturbed) found.warning("not all links were confirmed to be restored when the run ended.", fixes.restore);
 }

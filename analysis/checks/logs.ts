@@ -13,7 +13,7 @@ export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, logged }
   );
   const problem = conductor.logs === undefined ? "they were not collected" : conductor.logs.problem;
   const fixes = reasons["log-lines"];
-  const missing = `Some of the members' lines may be missing: ${problem}.`;
+  const missing = `Some of the members' log lines may be missing: ${problem}.`;
   if (judged.length === 0) {
     if (conductor.logs?.problem === undefined) return null;
     found.warning(missing, fixes.fewer);
@@ -34,7 +34,7 @@ export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, logged }
       `Write ${other.spelling} to count these lines, or ${literal} if they are not meant.`,
     );
   }
-  return `Every line of the members was there for ${plural(judged.length, "objective")}.`;
+  return `The members' logs were complete for ${plural(judged.length, "objective")}.`;
 };
 
 /** Kubernetes counts only the restarts of containers, so a crash inside a running container needs other evidence. */

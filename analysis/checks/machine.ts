@@ -14,11 +14,11 @@ type Second = NonNullable<WorkerData["result"]["health"]["supply"]>[number];
 
 /** Signs that a driver or its node was short of CPU: a share, its bound, and words for it. */
 const signs: readonly (readonly [(second: Second) => number | null, number, string])[] = [
-  [({ nodeStolen }) => nodeStolen, thresholds.maxNodeStolen, "the hypervisor gave the node's CPUs to others"],
+  [({ nodeStolen }) => nodeStolen, thresholds.maxNodeStolen, "the hypervisor withheld CPU time from the node"],
   [({ nodeBusy }) => nodeBusy, thresholds.maxNodeBusy, "the node had no CPU left"],
-  [({ throttled }) => throttled, thresholds.maxThrottled, "the driver's CPU limit held it up"],
+  [({ throttled }) => throttled, thresholds.maxThrottled, "the driver was throttled by its CPU limit"],
   [({ waited }) => waited, thresholds.maxCpuWait, "the driver had to wait for a CPU"],
-  [({ loopBusy }) => loopBusy, thresholds.maxLoopBusy, "the driver's event loop was never free"],
+  [({ loopBusy }) => loopBusy, thresholds.maxLoopBusy, "the driver's event loop was saturated"],
 ];
 
 /** By second after the shared start: the sign of a shortage, or null where there was none. */

@@ -29,8 +29,8 @@ export const noiseCheck: Check<WholeRun> = (run, found) => {
     found.warning(text, quieter, "machine");
   }
   const told = floors.map(([metric, floor]) => `${metric} ±${formatMs(floor)}`).join(", ");
-  const machine = idle.length === 0 ? "" : ` Idle, drivers were woken up to ${formatMs(worst)} late (p99).`;
-  return `${told === "" ? "Too few operations to tell the run's own noise." : `By chance alone (95 %): ${told}.`}${machine}`;
+  const machine = idle.length === 0 ? "" : ` While idle, drivers were woken up to ${formatMs(worst)} late (p99).`;
+  return `${told === "" ? "Too few operations to estimate the run's noise." : `Random variation (95 %): ${told}.`}${machine}`;
 };
 
 /** Finds a value so near its bound that chance decided. */
@@ -39,7 +39,7 @@ function checkNoise({ noise, metrics }: WholeRun, { metric, min, max }: Objectiv
   const value = metrics[metric];
   for (const bound of [min, max]) {
     if (floor === undefined || value === undefined || bound === undefined || Math.abs(value - bound) >= floor) continue;
-    const text = `${metric} is ${formatMs(value)}, ${formatMs(Math.abs(value - bound))} from its bound of ${formatMs(bound)}, and chance alone moves it by ${formatMs(floor)}: another run may say otherwise.`;
+    const text = `${metric} is ${formatMs(value)}, ${formatMs(Math.abs(value - bound))} from its bound of ${formatMs(bound)}, and its random variation is ${formatMs(floor)}: another run may give a different result.`;
     found.warning(text, longer);
   }
 }
@@ -51,7 +51,7 @@ function checkNoise({ noise, metrics }: WholeRun, { metric, min, max }: Objectiv
 function checkIdle(run: WholeRun, { metric, max }: Objective, idleMs: number, found: Findings): void {
   const value = latencyMetric(metric, run) === undefined ? undefined : run.metrics[metric];
   if (max !== undefined && value !== undefined && value > max && value <= max + idleMs && idleMs >= max) {
-    const text = `the objective on ${metric} is missed, but before the load began a driver was woken up to ${formatMs(idleMs)} late (p99), over the bound of ${formatMs(max)}: this machine cannot show less.`;
+    const text = `the objective on ${metric} is missed, but before the load began a driver was woken up to ${formatMs(idleMs)} late (p99), over the bound of ${formatMs(max)}: this machine cannot measure lower latencies.`;
     found.failure(text, quieter, "machine");
   }
 }

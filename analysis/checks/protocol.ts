@@ -23,7 +23,7 @@ export const workersCheck: Check<Protocol> = ({ spec, conductor }, found) => {
     }
     if (doneAtMs === null) found.failure(`worker ${index} was lost: it never delivered its results.`, fixes.again);
   }
-  return `${plural(spec.workers, "worker")} joined in time and delivered.`;
+  return `${plural(spec.workers, "worker")} joined in time and delivered results.`;
 };
 
 /** Nobody but the experiment took members from the network. */
@@ -40,7 +40,7 @@ export const membersCheck: Check<Protocol> = (run, found) => {
   if (members.problem !== undefined) {
     found.failure(`the conductor could not watch the pods to the end: ${members.problem}.`, watch);
   }
-  return `${plural(members.pods.length, "pod")} of the network, which nobody else deleted or replaced.`;
+  return `${plural(members.pods.length, "pod")} of the network; none was deleted or replaced from outside the experiment.`;
 };
 
 /** Counted from the start of the measure phase. */

@@ -125,8 +125,7 @@ function judge<Run extends Protocol>(
   const told = [...failures, ...warnings].map((reason) => reason.text).join(" ");
   const outcome =
     text === null ? "skipped" : failures.length > 0 ? "failed" : warnings.length > 0 ? "warned" : "passed";
-  const skipped =
-    run === null ? "The results are not whole, so this cannot be said." : "It does not arise in this run.";
+  const skipped = run === null ? "Not checked, because the results are incomplete." : "Not applicable to this run.";
   return {
     result: { check: name, title, outcome, text: told || sentence(text ?? skipped) },
     reasons: failures,
@@ -143,7 +142,7 @@ function completeness(data: RunData): Judged {
       outcome: damage.length === 0 ? "passed" : "failed",
       text:
         damage.length === 0
-          ? `Every file of ${plural(data.workers.length, "worker")}, the conductor and the plan is there and reads whole.`
+          ? `Every file of ${plural(data.workers.length, "worker")}, the conductor and the plan is present and intact.`
           : damage.map((reason) => reason.text).join(" "),
     },
     reasons: [...damage],

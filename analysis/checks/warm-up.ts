@@ -22,7 +22,7 @@ export const warmupCheck: Check<WholeRun> = (run, found) => {
   const settled =
     steady === null
       ? "too few operations came before the first fault to say whether latency had settled"
-      : `latency had settled from the first of the ${formatMs(steady.lookedMs)} looked at`;
+      : `latency was steady from the start of the ${formatMs(steady.lookedMs)} examined`;
   return `${formatCount(warm)} operations were answered in ${formatMs(run.spec.phases.warmupMs)} of warm-up; ${settled}.`;
 };
 
@@ -36,10 +36,10 @@ function answeredInWarmup({ workers }: WholeRun): number {
 
 /** An unsettled beginning makes the run invalid where it decides an objective, and is remarked on where it does not. */
 function tellUnsettled(run: WholeRun, { settledMs, lookedMs, beforeMs, afterMs }: Steadiness, found: Findings): void {
-  const text = `the first ${formatMs(settledMs)} of the measure phase were unlike the rest: latency was ${formatMs(beforeMs)} at the median, afterwards ${formatMs(afterMs)}`;
+  const text = `the first ${formatMs(settledMs)} of the measure phase differed from the rest: latency was ${formatMs(beforeMs)} at the median, afterwards ${formatMs(afterMs)}`;
   const seconds = Math.ceil((run.spec.phases.warmupMs + settledMs) / 1000);
   const never = settledMs >= lookedMs / 2;
-  const fix = `${fixes.longer} It takes at least ${seconds}s${never ? ", more where latency still moves then: half of what was looked at is as much as can be told" : ""}.`;
+  const fix = `${fixes.longer} It needs at least ${seconds}s${never ? ", or more if latency is still changing then: the estimate is limited to half of the examined time" : ""}.`;
   const decided = decidedByBeginning(run, settledMs);
   if (decided.length === 0) found.warning(`${text}.`, fix);
   for (const { metric, met } of decided) {

@@ -93,7 +93,7 @@ export async function readBaseline(folder: string, name: string): Promise<Baseli
     const runs = baseline.runs.map((run) => ({ ...run, conditions: todaysConditions(run.conditions) }));
     return { ...baseline, runs };
   } catch (error) {
-    const rule = `this is no baseline of version ${baselineVersion}: ${messageOf(error)}.`;
+    const rule = `this is not a baseline of version ${baselineVersion}: ${messageOf(error)}.`;
     throw refusal(file, rule, `Set it again: npx orrery baseline set ${name} <run...>`);
   }
 }
@@ -114,6 +114,6 @@ export async function baselineNames(folder: string): Promise<string[]> {
 function requireName(name: string): void {
   if (!isBaselineName(name)) {
     const fix = "A name is 1 to 40 lower-case letters, digits and dashes, starting with a letter.";
-    throw refusal(name, "this is no name for a baseline.", fix);
+    throw refusal(name, "this is not a valid baseline name.", fix);
   }
 }

@@ -65,7 +65,7 @@ export function compareRuns(baseline: Side, candidate: Side, options: CompareOpt
     more_runs: outcome === "inconclusive" ? mostOf(metrics) : null,
     warnings: [
       ...failing.map(failingReason),
-      ...differenceReasons(runs, "conditions", "It was allowed; what is found may come from it."),
+      ...differenceReasons(runs, "conditions", "This difference was allowed, but it may explain the findings."),
       ...differenceReasons(
         runs,
         "surroundings",
@@ -88,8 +88,8 @@ const failingRuns = ({ runs }: Side): RunRecord[] => runs.filter((run) => failin
 
 const failingReason = ({ run, failing = [] }: RunRecord): Reason => ({
   check: failingCheck,
-  text: `In ${run} most of ${failing.join(" and ")} failed, and no objective asks for that.`,
-  fix: "Its report says with which errors.",
+  text: `In ${run} most of ${failing.join(" and ")} failed, and no objective allows that.`,
+  fix: "Its report lists the errors.",
 });
 
 /** The result when runs are invalid: it names them, and nothing else. */
@@ -141,13 +141,13 @@ export function requireComparable(runs: readonly RunRecord[], allow: readonly st
   const problems = [
     ...twice.map((key) => ({
       path: key,
-      rule: "this run is named twice: a value that counts twice makes differences look surer than they are.",
+      rule: "this run is named twice: counting a value twice overstates the significance of differences.",
       fix: "Name each run once, on one side.",
     })),
     ...differing.map((one) => ({
       path: one.path,
-      rule: `the runs differ in it: ${valuesText(one)}.`,
-      fix: `Compare runs alike in it, or pass --allow ${one.path} when the difference is what you ask about.`,
+      rule: `the runs differ in this setting: ${valuesText(one)}.`,
+      fix: `Compare runs with the same value, or pass --allow ${one.path} if this is the difference you want to test.`,
     })),
   ];
   if (problems.length > 0) throw new InputError(problems);
@@ -165,7 +165,7 @@ function samplesOf(baseline: Side, candidate: Side, options: CompareOptions): Sa
     throw new InputError(
       (unknown.length > 0 ? unknown : [""]).map((path) => ({
         path,
-        rule: "no run has a value of such a metric.",
+        rule: "no run has a value for this metric.",
         fix: known === "" ? "Compare runs that measured something." : `There are ${known}.`,
       })),
     );
@@ -176,7 +176,7 @@ function samplesOf(baseline: Side, candidate: Side, options: CompareOptions): Sa
   return measures.flatMap((measure): Sample[] => {
     const missing = runs.filter(({ values }) => values[measure.metric] === undefined).length;
     if (missing > 0 && asked(measure.metric)) {
-      const rule = `${plural(missing, "run")} of ${runs.length} have no value of it.`;
+      const rule = `${plural(missing, "run")} of ${runs.length} have no value for this metric.`;
       throw refusal(measure.metric, rule, "Leave those runs or this metric out.");
     }
     const [first, second] = [valuesOf(baseline.runs, measure), valuesOf(candidate.runs, measure)];
@@ -264,7 +264,7 @@ const mixedImages = ({ runs }: Side, which: string): Reason[] =>
   Object.entries(imagesOf(runs))
     .filter(([, references]) => references.length > 1)
     .map(([name, references]) => {
-      const text = `The ${which} runs are not of one ${name} image: ${references.join(", ")}.`;
+      const text = `The ${which} runs do not all use the same ${name} image: ${references.join(", ")}.`;
       return reason("images-differ", text, "Put only runs of one version on a side.");
     });
 
@@ -277,6 +277,6 @@ function orderWarning(baseline: Side, candidate: Side): Reason[] {
   const text =
     "All runs of one side came before all of the other, so a machine that changed in between looks like a change of the network.";
   return before.length + after.length > 2 && apart
-    ? [reason("one-after-the-other", text, "Run the two in turns where a finding matters.")]
+    ? [reason("one-after-the-other", text, "Alternate between the two sides to confirm a finding.")]
     : [];
 }

@@ -128,7 +128,7 @@ async function findFolder(name: string, results: string): Promise<string | undef
   const candidates = [resolve(name), join(results, name), ...asExperiment];
   const found = [...new Set(candidates)].filter((candidate) => existsSync(join(candidate, "conductor.json")));
   if (found.length > 1) {
-    throw refusal(name, `several runs are called so: ${found.join(", ")}.`, "Write experiment/run.");
+    throw refusal(name, `several runs have this name: ${found.join(", ")}.`, "Write experiment/run.");
   }
   return found[0];
 }

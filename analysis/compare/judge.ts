@@ -77,7 +77,7 @@ function settled({ flawless, baseline, candidate }: Sample): { finding: Finding;
     return { finding: "no-worse", why: "nothing went wrong" };
   }
   return baseline.every((value) => value === flawless)
-    ? { finding: "worse", why: "nothing went wrong in the baseline: that takes no test" }
+    ? { finding: "worse", why: "the baseline had none, so no statistical test is needed" }
     : undefined;
 }
 

@@ -78,7 +78,7 @@ export function parseThreshold(text: string): Threshold {
   const value = Number(number);
   if (pattern === undefined || (unit !== "" && (value <= 0 || value >= 100))) {
     const fix = "Write metric=10% for latencies and rates, metric=0.5pp for ratios, metric=2 for counts.";
-    throw refusal("--threshold", `"${text}" is no threshold.`, fix);
+    throw refusal("--threshold", `"${text}" is not a valid threshold.`, fix);
   }
   return { pattern, unit: unit === "%" ? "%" : unit === "pp" ? "pp" : "", value: unit === "" ? value : value / 100 };
 }
@@ -129,31 +129,31 @@ export function whyOnlyShown(metric: string, runs: readonly RunRecord[]): string
   const open = runs.every(({ conditions }) => conditions["workload.arrival.rate"] !== undefined);
   const { subject = "", member, measure, percentile, own, scopes = [], stage } = parsed(metric, runs) ?? {};
   if (own !== undefined && scopes.some((scope) => /^\d/.test(scope))) {
-    return `it is of one member: ${subject} is of all`;
+    return `it covers one member; ${subject} covers all`;
   }
   if (stage !== undefined) {
-    return `it is of one stage of the load: ${metric.replace(/ during .*/, "")} is of all`;
+    return `it covers one load stage; ${metric.replace(/ during .*/, "")} covers all`;
   }
   if (member !== undefined) {
     return subject === "writes"
-      ? "it is of one member: writes.balance says how even they are"
-      : `it is of one member: ${subject}.${percentile} is of the last of them`;
+      ? "it covers one member; writes.balance compares the members"
+      : `it covers one member; ${subject}.${percentile} covers the slowest`;
   }
   if (measure === "rate" && open) {
     return "arrival is open, so the load sets it: achieved_ratio says how much of that was served";
   }
   if (metric === "achieved_ratio" && !open) {
-    return "arrival is closed, so the rates say it";
+    return "arrival is closed, so the rates are compared instead";
   }
   if (percentile === undefined) {
     return undefined;
   }
   if (percentile === "max") {
-    return "the slowest operation of a run is one operation";
+    return "the maximum depends on a single operation";
   }
   const needed = operationsNeeded(percentile);
   const fewest = Math.min(...runs.map((run) => run.operations[subject] ?? 0));
   return fewest < needed
-    ? `it needs ${formatCount(needed)} operations a run, and one had ${formatCount(fewest)}`
+    ? `it needs ${formatCount(needed)} operations per run, and one run had ${formatCount(fewest)}`
     : undefined;
 }

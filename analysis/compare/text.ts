@@ -82,7 +82,7 @@ export const columnsOf = ({ alpha }: Comparison): string[] => [
 ];
 
 export function cellsOf(metric: MetricComparison): string[] {
-  const value = (of: number | null): string => (of === null ? "without end" : formatMetric(metric.kind, of));
+  const value = (of: number | null): string => (of === null ? "unbounded" : formatMetric(metric.kind, of));
   const { interval } = metric;
   return [
     value(metric.baseline.median),
@@ -111,14 +111,14 @@ export function headline(comparison: Comparison): string {
   switch (comparison.outcome) {
     case "regression":
       return comparison.warnings.some(({ check }) => check === failingCheck)
-        ? "most operations failed, and no objective asks for that"
+        ? "most operations failed, and no objective allows that"
         : `${nameSome(named("worse"))} worse than the baseline`;
     case "pass":
-      return `nothing is worse than the baseline by as much as matters${named("better").length > 0 ? `; ${nameSome(named("better"))} better` : ""}`;
+      return `no metric is worse than the baseline by its threshold or more${named("better").length > 0 ? `; ${nameSome(named("better"))} better` : ""}`;
     case "invalid":
       return `${plural(comparison.left_out.length, "run")} cannot be used, so nothing is compared`;
     case "inconclusive":
-      return `${plural(named("unclear").length, "metric")} could not be told from the baseline or from a regression`;
+      return `${plural(named("unclear").length, "metric")} could not be distinguished from either the baseline or a regression`;
   }
 }
 
@@ -151,8 +151,8 @@ export function notes(comparison: Comparison): string[] {
   return [
     ...lines,
     more_runs !== null
-      ? `About ${more_runs} more ${more_runs === 1 ? "run" : "runs"} a side would probably settle it.`
-      : `More than 100 runs a side would be needed for ${nameSome(stubborn.map(({ metric }) => metric))}: the difference is too near the threshold for runs that vary this much. Measure longer, on a quieter machine, or set another --threshold.`,
+      ? `About ${more_runs} more ${more_runs === 1 ? "run" : "runs"} per side would probably settle it.`
+      : `More than 100 runs per side would be needed for ${nameSome(stubborn.map(({ metric }) => metric))}: the difference is too near the threshold for runs that vary this much. Measure longer, on a quieter machine, or set another --threshold.`,
   ];
 }
 

@@ -26,9 +26,9 @@ export function emptyHistogram(): Histogram {
 export function addEncoded(histogram: Histogram, encoded: string): void {
   const outer = Buffer.from(encoded, "base64");
   const isOfFormat = (cookie: number, format: number): boolean => (cookie & ~0xf0) === format;
-  if (!isOfFormat(outer.readInt32BE(0), 0x1c849304)) throw new Error("it is no compressed histogram");
+  if (!isOfFormat(outer.readInt32BE(0), 0x1c849304)) throw new Error("it is not a compressed histogram");
   const inner = inflateSync(outer.subarray(8, 8 + outer.readInt32BE(4)));
-  if (!isOfFormat(inner.readInt32BE(0), 0x1c849303)) throw new Error("it is no histogram");
+  if (!isOfFormat(inner.readInt32BE(0), 0x1c849303)) throw new Error("it is not a histogram");
   const digits = inner.readInt32BE(12);
   if (digits !== significantDigits) throw new Error(`it keeps ${digits} digits, not ${significantDigits}`);
   if (inner.readBigInt64BE(16) !== 1n) throw new Error("its values are not in µs");
@@ -42,7 +42,7 @@ export function addEncoded(histogram: Histogram, encoded: string): void {
       code += (byte % 0x80) * factor;
       at += 1;
     }
-    if (!Number.isSafeInteger(code)) throw new Error("its counts are no counts");
+    if (!Number.isSafeInteger(code)) throw new Error("its counts are invalid");
     if (code % 2 === 0 && code > 0) {
       const value = index < 2048 ? index : (1024 + (index % 1024)) * 2 ** (Math.floor(index / 1024) - 1);
       if (value > highest) throw new Error("it has values beyond its own range");

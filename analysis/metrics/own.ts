@@ -31,16 +31,14 @@ export function ownValue(name: string, run: Run): number | string | undefined {
       return Math.max(...valuesOf(found));
     case "share": {
       const of = sum(found.map((one) => ("of" in one ? one.of : 0)));
-      return of === 0
-        ? "there was nothing to measure it on"
-        : sum(found.map((one) => ("of" in one ? one.part : 0))) / of;
+      return of === 0 ? "there was no data to measure" : sum(found.map((one) => ("of" in one ? one.part : 0))) / of;
     }
     case "least-member":
       return leastMember(found, run);
   }
 }
 
-/** False where no worker measured it, or there was nothing to measure it on. */
+/** False where no worker measured it, or there was no data to measure. */
 export const isMeasured = (name: string, run: Run): boolean =>
   measurementsOf(name, run).some((one) => !("of" in one) || one.of > 0);
 

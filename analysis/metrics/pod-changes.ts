@@ -32,7 +32,7 @@ export function podChanges({ spec, conductor }: Protocol): PodChange[] {
     ...unreadyAtStart(record, startAtMs),
   ]);
   const missing = missingAtStart({ spec, conductor }, pods).map((pod): PodChange => {
-    return { pod, atMs: startAtMs, by: "others", what: "not there when the load began" };
+    return { pod, atMs: startAtMs, by: "others", what: "absent when the load began" };
   });
   return [...missing, ...changes].sort((one, other) => one.atMs - other.atMs);
 }
@@ -41,8 +41,8 @@ export function podChanges({ spec, conductor }: Protocol): PodChange[] {
 export function unwantedRestarts(run: Pick<MeasuredRun, "spec" | "conductor" | "objectives">): ObjectiveResult[] {
   const [first, ...others] = podChanges(run).filter(({ by }) => by === "itself");
   if (first === undefined || run.objectives.some(({ metric }) => metric === "restarts")) return [];
-  const more = others.length === 0 ? "" : `, and ${plural(others.length, "other end")}`;
-  const reason = `${first.pod}: ${first.what}${more}; where that is wanted, an objective on restarts has to say so`;
+  const more = others.length === 0 ? "" : `, and ${plural(others.length, "other exit")}`;
+  const reason = `${first.pod}: ${first.what}${more}; to allow that, add an objective on restarts`;
   return [{ metric: "restarts", kind: "count", max: 0, value: others.length + 1, met: false, implied: true, reason }];
 }
 

@@ -34,15 +34,15 @@ const runMetrics: Readonly<Record<string, RunMetric>> = {
   restarts: {
     value: (run) =>
       run.conductor.members === undefined
-        ? "nobody watched the members"
+        ? "the members were not watched"
         : podChanges(run).filter(({ by }) => by === "itself").length,
   },
   failover: {
     value: ({ failovers }) => {
-      if (failovers.length === 0) return "no fault acted";
+      if (failovers.length === 0) return "no fault was injected";
       if (failovers.some(({ state }) => state === "not-recovered")) return Number.POSITIVE_INFINITY;
       return failovers.some(({ state }) => state === "unknown")
-        ? "too few writes came before the fault to say what is usual"
+        ? "too few writes preceded the fault to establish normal latency"
         : Math.max(...failovers.map(({ failoverMs }) => failoverMs ?? 0));
     },
   },

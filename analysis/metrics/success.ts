@@ -40,7 +40,7 @@ export function failingResults(
       value,
       met: false,
       implied: true,
-      reason: `only ${formatRatio(value)} of ${operation} succeeded; where that is wanted, an objective on ${metric} has to say so`,
+      reason: `only ${formatRatio(value)} of ${operation} succeeded; to allow that, add an objective on ${metric}`,
     };
   });
 }

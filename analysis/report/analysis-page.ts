@@ -17,7 +17,7 @@ here. The same by SQL: <code>orrery sql ${run} --query keramik-summary</code>.</
 const damaged: Section = {
   id: "damaged",
   title: "No numbers",
-  content: html`<p>The results are not whole, so nothing is computed from them; the report says what is missing.</p>`,
+  content: html`<p>The results are incomplete, so nothing is computed from them; the report says what is missing.</p>`,
 };
 
 function sectionsOf({ spec, totals }: WholeRun): Section[] {
@@ -32,7 +32,7 @@ function sectionsOf({ spec, totals }: WholeRun): Section[] {
       `p${percentile}`,
       ...[latency, serviceTime].map((times) => formatMs(times.getValueAtPercentile(percentile) / 1000)),
     ]);
-    const heads = ["percentile", "from the due time:", "from the sending:"];
+    const heads = ["percentile", "from the due time:", "from the send time:"];
     return latency.totalCount === 0 ? [] : table(`Durations of ${operation}`, heads, rows);
   });
   const heads = ["requests:", "succeeded:", "failed:", "success:", "requests/s:", "succeeded/s:", "failed/s:"];
@@ -45,7 +45,7 @@ function sectionsOf({ spec, totals }: WholeRun): Section[] {
     {
       id: "durations",
       title: "Durations",
-      content: html`${durations}<p>A driver that waits for answers, as Keramik's does, sees durations from the sending.</p>`,
+      content: html`${durations}<p>A driver that waits for answers, as Keramik's does, measures durations from the send time.</p>`,
     },
   ];
 }

@@ -24,7 +24,7 @@ function missed({ objectives }: Summary): string {
     .filter(({ met }) => !met)
     .map((objective) => {
       const { metric, kind, value, reason } = objective;
-      const found = value === null ? `could not be told, since ${reason}` : `was ${formatMetric(kind, value)}`;
+      const found = value === null ? `could not be measured, because ${reason}` : `was ${formatMetric(kind, value)}`;
       return `${metric} ${found} (wanted: ${formatBounds(objective)})`;
     });
   return `${each.join("; ")}.`;
@@ -37,11 +37,11 @@ function afterFailure({ experiment, run, warnings, checkers = [], objectives, me
     ),
   );
   if (violated.size > 0)
-    return `${[...violated].join(" ")} A busy machine is no excuse for that. The report shows the evidence.`;
+    return `${[...violated].join(" ")} A busy machine cannot cause this. The report shows the evidence.`;
   const exceeded = objectives.filter(isCountExceeded).map(({ metric }) => metric);
   const ended = members?.changes.find(({ by }) => by === "itself");
   if (ended !== undefined && exceeded.includes("restarts")) {
-    return `\`kubectl logs ${ended.pod} --previous -n orrery-${experiment}\` shows the last lines of the program that ended.`;
+    return `\`kubectl logs ${ended.pod} --previous -n orrery-${experiment}\` shows the last log lines of the program that exited.`;
   }
   const missed = objectives.filter(({ met }) => !met);
   if (missed.some(({ metric }) => metric.startsWith("log /"))) {
@@ -50,8 +50,8 @@ function afterFailure({ experiment, run, warnings, checkers = [], objectives, me
   if (!missed.every(({ kind }) => timedKinds.includes(kind))) return "The report shows the measured values.";
   const busy = warnings.find(({ machine }) => machine);
   return busy === undefined
-    ? "The machine was not the reason: the drivers kept up. The report shows when operations failed or were slow."
-    : `The machine may be the reason: ${lowerFirst(busy.text)} Run it again with less going on beside it.`;
+    ? "The machine was not the cause: the drivers kept up. The report shows when operations failed or were slow."
+    : `The machine may be the cause: ${lowerFirst(busy.text)} Run it again on a less busy machine.`;
 }
 
 /** Kinds of metrics that the drivers time, and that a slow driver can therefore distort. */
@@ -78,14 +78,14 @@ function shown(summary: Summary): string {
   const { faults } = summary;
   const parts = [
     ...(faults.length > 0 && faults.length <= 3 ? faults.map((fault) => disturbance(fault, summary)) : []),
-    ...(faults.length > 3 ? [`${plural(faults.length, "fault")} were carried out`] : []),
+    ...(faults.length > 3 ? [`${plural(faults.length, "fault")} were injected`] : []),
     ...(faults.length === 0 ? [answered(summary)] : []),
     ...(summary.checkers ?? []).flatMap(({ text }) => text ?? []),
   ];
   return `${parts.join("; ")}.`;
 }
 
-/** `the leader was killed after 15 s; the network elected another and answered again after 2.1 s` */
+/** `the leader was killed after 15 s; the network elected a new leader and answered again after 2.1 s` */
 function disturbance(fault: Fault, { started, phases }: Summary): string {
   const { members, target, links, kind, replicas, image, plannedAtMs, leaderBefore, leaderAfter } = fault;
   const [first] = members;
@@ -99,20 +99,20 @@ function disturbance(fault: Fault, { started, phases }: Summary): string {
   const measuredFromMs = started === null || phases === null ? plannedAtMs : Date.parse(started) + phases.warmup_ms;
   const what =
     image !== undefined
-      ? `${plural(members.length, "member")} ${members.length === 1 ? "was" : "were"} given ${image}`
+      ? `${plural(members.length, "member")} ${members.length === 1 ? "was" : "were"} switched to ${image}`
       : replicas !== undefined
-        ? `the members were made ${replicas}`
+        ? `the network was scaled to ${plural(replicas, "member")}`
         : `${whom} ${faultTraits[kind].done}`;
   const deed = `${what} after ${formatMs(Math.round((plannedAtMs - measuredFromMs) / 1000) * 1000)}`;
   const elected = leaderBefore !== null && leaderAfter !== null && leaderAfter !== leaderBefore;
-  const subject = elected ? "the network elected another and" : "the network";
+  const subject = elected ? "the network elected a new leader and" : "the network";
   switch (fault.failover.state) {
     case "none":
-      return `${deed}; ${subject} went on without a pause${isDisturbed(fault.clients) ? ", but for members that were cut off" : ""}`;
+      return `${deed}; ${subject} kept serving without interruption${isDisturbed(fault.clients) ? ", except at members that were cut off" : ""}`;
     case "recovered":
       return `${deed}; ${subject} ${recovery(fault)}${everywhere(fault)}`;
     case "not-recovered":
-      return `${deed}; ${elected ? "the network elected another, but" : "the network"} had not recovered when the run ended`;
+      return `${deed}; ${elected ? "the network elected a new leader, but" : "the network"} had not recovered when the run ended`;
     case "unknown":
       return deed;
   }
@@ -127,7 +127,7 @@ function recovery({ failover_ms, meanwhile }: Fault): string {
   const afterMs = failover_ms ?? 0;
   const gapMs = meanwhile?.gap_ms ?? afterMs;
   return gapMs < afterMs / 2
-    ? `served as before after ${formatMs(afterMs)} (longest gap: ${formatMs(gapMs)})`
+    ? `returned to normal after ${formatMs(afterMs)} (longest gap: ${formatMs(gapMs)})`
     : `answered again after ${formatMs(afterMs)}`;
 }
 

@@ -37,9 +37,9 @@ export function timeFigures(
   const behind = overlay === null ? [null, null] : overlaySeries(overlay, points);
   return html`${charts.map((chart, index) => figure(withSeries(chart, behind[index] ?? null)))}
 ${levelsTable(run)}
-<details><summary>The same in numbers</summary>
+<details><summary>Data as a table</summary>
 ${table(
-  "Rates and latency over time; the measure phase begins at 0 s, latency is of what was answered in that second",
+  "Rates and latency over time; the measure phase starts at 0 s, and latency covers the operations answered in each second",
   ["from:", "offered:", "achieved:", "failed:", "p50:", "p99:"],
   points.map((point) => [`${point.startMs / 1000} s`, ...numbersOf(point)]),
 )}</details>
@@ -112,7 +112,7 @@ function throughput(points: readonly TimePoint[], run: Course, happened: Happene
   return {
     id: "throughput",
     title: "Operations per second",
-    description: `Operations that were due, answered well and failed. ${faultSentence(happened, run)}`,
+    description: `Operations that were due, succeeded and failed. ${faultSentence(happened, run)}`,
     x: timeAxis(points[0]?.startMs ?? 0, toMs),
     y: { min: 0, format: (value) => value.toLocaleString("en-GB") },
     series: [
@@ -147,7 +147,7 @@ function latencyOverTime(points: readonly TimePoint[], run: Course, happened: Ha
   return {
     id: "latency",
     title: `Latency, ${hasP50 ? "p50 and " : ""}p99 of each second`,
-    description: `Latency of what was answered in each second. ${faultSentence(happened, run)}`,
+    description: `Latency of the operations answered in each second. ${faultSentence(happened, run)}`,
     x: timeAxis(points[0]?.startMs ?? 0, toMs),
     y: decades(points.flatMap((point) => [point.p50Ms ?? [], point.p99Ms ?? []].flat())),
     series: [
@@ -169,7 +169,7 @@ export function decades(values: readonly number[]): Axis {
 function faultSentence({ faults }: Happened, run: Course): string {
   const acts = faults.flatMap((fault) => fault.actedAtMs ?? []);
   return acts.length === 0
-    ? "No fault acted."
+    ? "No fault was injected."
     : `${plural(acts.length, "fault")} acted, at ${acts.map((atMs) => `${((atMs - run.measureFromMs) / 1000).toFixed(1)} s`).join(", ")}.`;
 }
 
@@ -208,8 +208,8 @@ export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<
   const hasDash = (dash: Mark["dash"]): boolean => marks.some((mark) => mark.dash === dash);
   const hasBand = (color: string): boolean => bands.some((band) => band.color === color);
   const keys: readonly (readonly [isShown: boolean, key: Key])[] = [
-    [unplanned.length > 0, { name: "member ended or replaced", color: "var(--doubt)", shape: "upright solid" }],
-    [marks.length > unplanned.length, { name: "fault acts", color: "var(--bad)", shape: "upright solid" }],
+    [unplanned.length > 0, { name: "member exited or replaced", color: "var(--doubt)", shape: "upright solid" }],
+    [marks.length > unplanned.length, { name: "fault injected", color: "var(--bad)", shape: "upright solid" }],
     [hasDash("dashed"), { name: "new leader", color: "var(--ink)", shape: "upright dashed" }],
     [hasDash("dotted"), { name: backName(happened), color: "var(--good)", shape: "upright dotted" }],
     [hasBand("var(--failover)"), { name: "failover", color: "var(--failover)", shape: "band" }],
@@ -221,7 +221,7 @@ export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<
 function backName({ faults }: Happened): string {
   const hasMembers = faults.some(({ members }) => members.length > 0);
   const hasLinks = faults.some(({ links }) => links !== undefined);
-  return [...(hasMembers ? ["pod back"] : []), ...(hasLinks ? ["links as before"] : [])].join(", ");
+  return [...(hasMembers ? ["pod back"] : []), ...(hasLinks ? ["links restored"] : [])].join(", ");
 }
 
 export const looks = [
@@ -241,7 +241,7 @@ export function distributionFigure(run: WholeRun, overlay: NamedOverlay | null =
     {
       id: "distribution",
       title: "Latency by percentile",
-      description: `Share of ${curves.map(({ name }) => name).join(" and ")} that took at most so long; the table below has the figures.`,
+      description: `Share of ${curves.map(({ name }) => name).join(" and ")} that completed within each latency; the table below has the figures.`,
     },
     [
       ...curves.map(({ name, points }, index) => curveSeries(name, points, index, false)),

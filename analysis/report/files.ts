@@ -64,7 +64,7 @@ export async function writeReports(
 export async function overlayOfRuns(name: string, runFolders: readonly string[]): Promise<NamedOverlay> {
   const runs = await Promise.all(runFolders.map(readRunRecord));
   const damaged = runFolders.find((_, index) => runs[index]?.workers.length === 0);
-  if (damaged !== undefined) throw refusal(damaged, "its results are damaged.", "Choose a run that is whole.");
+  if (damaged !== undefined) throw refusal(damaged, "its results are damaged.", "Choose a run with intact results.");
   return { name, ...overlayOfBaseline(makeBaseline("overlay", runs, new Date(0))) };
 }
 

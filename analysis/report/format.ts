@@ -165,7 +165,7 @@ export function hitText({ members, links }: Summary["faults"][number]): string {
 const patternTexts: Readonly<Record<Extract<LinkChoice, string>, string>> = {
   all: "all links",
   halves: "links between two halves",
-  bridge: "links between two halves, but for one member",
+  bridge: "links between two halves, except one member",
   ring: "all links but a ring",
 };
 

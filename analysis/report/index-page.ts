@@ -32,7 +32,7 @@ export function renderIndex(experiment: string, runs: readonly KeptRun[]): strin
         content:
           valid.length < 2
             ? html`<p class="note">A trend needs two valid runs.</p>`
-            : html`<p class="note">Valid runs only, oldest on the left; every run of each is in the table above.</p>${names.map((name, index) => trendFigure(name, index, valid))}`,
+            : html`<p class="note">Valid runs only, oldest on the left; the table above lists all runs.</p>${names.map((name, index) => trendFigure(name, index, valid))}`,
       },
     ],
   });

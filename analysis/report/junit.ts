@@ -72,7 +72,7 @@ const objectiveCases = ({ objectives, valid }: Summary): Case[] =>
   objectives.map((objective) => {
     const { metric, kind, value, met, reason = "missed" } = objective;
     const name = `${metric} ${formatBounds(objective)}`;
-    if (!valid) return { name, outcome: "skipped", text: "The run is invalid, so this decides nothing." };
+    if (!valid) return { name, outcome: "skipped", text: "The run is invalid, so this result does not count." };
     const measured = `measured ${value === null ? "no value" : formatMetric(kind, value)}`;
     return met
       ? { name, outcome: "passed", text: measured }

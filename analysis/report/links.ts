@@ -65,7 +65,7 @@ function outcomes({ faults, links }: Summary, measureFromMs: number): Html {
   return rows.length === 0
     ? nothing
     : html`${table(
-        "What was asked of links, and what probes between members met on them",
+        "Configured link behavior and probe measurements",
         ["fault", "links", "when", "asked for", "measured", "tolerance", "result"],
         rows,
       )}<p class="note">The tolerance is wider where packets came unevenly, as they do on a busy machine.</p>`;
@@ -89,7 +89,7 @@ function matrices({ delays, regions }: Profile): Html {
     return html`<dt>${name}</dt><dd>${pods.join(", ")}</dd>\n`;
   });
   return html`<div class="matrices">
-${delayMatrix("Delay asked for, ms one way", ({ asked_ms }) => asked_ms)}${delayMatrix("Delay measured, ms, the median", ({ measured_ms }) => measured_ms)}</div>
+${delayMatrix("Configured one-way delay, ms", ({ asked_ms }) => asked_ms)}${delayMatrix("Measured median delay, ms", ({ measured_ms }) => measured_ms)}</div>
 ${delays.some(({ measured_ms }) => measured_ms === null) ? html`<p class="note">?: no link between them was measured.</p>` : nothing}
 <details><summary>Members by region</summary>
 <dl class="facts">${members}</dl></details>
@@ -116,8 +116,8 @@ export function linkRings(faults: readonly FaultEvidence[], members: readonly En
   const keys: Key[] = [
     { name: "cut", color: "var(--bad)", shape: "dashed" },
     { name: "changed", color: "var(--line-2)", shape: "solid" },
-    { name: "left alone", color: "var(--quiet)", shape: "solid" },
-    { name: "leader before", color: "var(--line-1)", shape: "swatch" },
+    { name: "unchanged", color: "var(--quiet)", shape: "solid" },
+    { name: "previous leader", color: "var(--line-1)", shape: "swatch" },
   ];
   const rest = groups.length - mostGroups;
   return html`<div class="head"><h3>The topology during each fault</h3>${legend(keys)}</div>

@@ -32,7 +32,7 @@ export function memberFigures(grid: MemberGrid, run: WholeRun, summary: Summary)
   const map = (look: Omit<HeatMap, "rows" | "description">, measure: (cell: MemberCell) => number | null): Html =>
     heatMap({
       ...look,
-      description: `${plural(members.length, "row")}, one a member, by time; the table below has the totals.`,
+      description: `${plural(members.length, "row")}, one per member, over time; the table below has the totals.`,
       keys: isHit ? [{ name: "hit, until back", color: "var(--bad)", shape: "ring" }] : [],
       ticks: timeTicks(grid.fromMs, toMs),
       rows: members.map(({ pod, count, failed, p50Ms, p99Ms, cells, hits }) => ({
@@ -49,7 +49,7 @@ ${map(
   { id: "memberrate", title: "Operations per second by member", family: "rate", format: formatRate },
   ({ count }) => (count === 0 ? null : (count * 1000) / grid.widthMs),
 )}${map({ id: "memberlatency", title: "Latency p99 by member", family: "heat", format: formatMs }, ({ p99Ms }) => p99Ms)}
-<details><summary>Members in numbers</summary>
+<details><summary>Member data as a table</summary>
 ${memberTable(members, measureFromMs)}</details>
 `;
 }
@@ -85,9 +85,11 @@ export function topology(all: readonly (Named & Part)[], measureFromMs: number):
   const description = [
     `${groups.join(", ")}.`,
     leader === undefined
-      ? "Nobody was seen to lead."
+      ? "No leader was observed."
       : `${leader.pod} ${leader.role === "leader" ? "leads" : "led at the end"}.`,
-    hit.length === 0 ? "None was harmed." : hit.map((one) => `${one.pod}: ${partOf(one, measureFromMs)}.`).join(" "),
+    hit.length === 0
+      ? "No member was hit by a fault."
+      : hit.map((one) => `${one.pod}: ${partOf(one, measureFromMs)}.`).join(" "),
   ].join(" ");
   const keys: Key[] = [
     ...(leader === undefined ? [] : [{ name: leader.role, color: "var(--line-1)", shape: "swatch" as const }]),
@@ -103,7 +105,7 @@ export function topology(all: readonly (Named & Part)[], measureFromMs: number):
     return next === pod ? [] : { from: pod, to: next, color: "var(--rule-strong)", width: 1 };
   });
   return html`<div class="head"><h3>Who took part</h3>${legend(keys)}</div>
-<div class="rings"><figure>${ring({ id: "topology", title: "Who took part", description }, drawn, outline)}</figure><p>${description}</p></div>`;
+<div class="rings"><figure>${ring({ id: "topology", title: "Topology", description }, drawn, outline)}</figure><p>${description}</p></div>`;
 }
 
 const optional = (ms: number | null): string => (ms === null ? "none" : formatMs(ms));
@@ -139,7 +141,7 @@ function memberTable(members: readonly Member[], measureFromMs: number): Html {
 const causes: Readonly<Record<PodChange["by"], string>> = {
   fault: "the experiment",
   itself: "the member itself",
-  others: "others, so the run is invalid",
+  others: "an outside change, so the run is invalid",
 };
 
 /** Changes of the network's pods, and the version of each; runs of older versions do not tell. */
@@ -148,12 +150,12 @@ export function podTables({ members }: Summary, measureFromMs: number): Html {
   const { pods, changes } = members;
   const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
   const events = table(
-    "Members that ended or were replaced, counted from the start of the measure phase",
+    "Members that exited or were replaced, timed from the start of the measure phase",
     ["when:", "pod", "what", "because of"],
     changes.map(({ pod, atMs, by, what }) => [at(atMs), pod, what, causes[by]]),
   );
   const versions = table(
-    "Pods of the network; one that took another's place has a row of its own",
+    "Pods of the network; a replacement pod has its own row",
     ["pod", "node", "from:", "image", "digest"],
     pods.flatMap(({ pod, node, seenAtMs, containers }) =>
       containers.map(({ image, digest }) => [

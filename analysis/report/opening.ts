@@ -34,7 +34,7 @@ export function keyFigures(
   const { success_ratio, failover } = metrics;
   const figures: (KeyFigure | false)[] = [
     { name: "achieved rate", value: all.reduce((sum, [, one]) => sum + one.achieved_rate, 0), format: formatRate },
-    success_ratio !== undefined && { name: "answered well", value: success_ratio, format: formatRatio },
+    success_ratio !== undefined && { name: "success ratio", value: success_ratio, format: formatRatio },
     ...all
       .slice(0, mostOperations)
       .filter(([, { count }]) => count > 0)

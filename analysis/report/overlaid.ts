@@ -23,10 +23,10 @@ export function overlaidFigures(runs: readonly { readonly name: string; readonly
     Math.min(...all.map(({ points }) => points[0]?.startMs ?? 0)),
     Math.max(...all.map(({ points }) => endOf(points))),
   );
-  const description = `A line each for ${all.map(({ name }) => name).join(", ")}.`;
+  const description = `One line each for ${all.map(({ name }) => name).join(", ")}.`;
   const operations = [...new Set(all.flatMap(({ run }) => [...run.totals.keys()]))];
   return html`${figure({
-    ...{ id: "rates", title: "Operations answered well per second", description, x },
+    ...{ id: "rates", title: "Successful operations per second", description, x },
     y: { min: 0, format: formatRate },
     series: all.map(({ name, look, points }) => ({
       ...{ name, ...look, level: true },

@@ -38,7 +38,7 @@ export function ownSection(run: WholeRun, summary: Summary, toMs: number): Secti
       ]),
     ),
   );
-  return { id: "own", title: "What the members say", content: html`${figures.map(figure)}${tables}` };
+  return { id: "own", title: "Application metrics and logs", content: html`${figures.map(figure)}${tables}` };
 }
 
 interface Wanted {

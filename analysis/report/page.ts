@@ -121,7 +121,7 @@ function operations(summary: Summary): Html {
     ],
   );
   return html`${shown(operationsTable(summary))}${table(
-    "Time from the actual sending, which a driver that waits for answers would have reported; and errors",
+    "Service time (from the actual send, as a closed-loop driver would report it) and errors",
     ["operation", "p50:", "p99:", "max:", "never sent:", "errors"],
     rows,
   )}`;
@@ -154,7 +154,7 @@ function faults(summary: Summary): Section | null {
     const after = (ms: number | null | undefined, what: string): Seen[] =>
       ms == null || actedAtMs === null ? [] : [[actedAtMs + ms, what]];
     const events: Seen[] = [
-      [actedAtMs, fault.leaderBefore === null ? "acted" : `acted; leader was ${fault.leaderBefore}`],
+      [actedAtMs, fault.leaderBefore === null ? "injected" : `injected; leader was ${fault.leaderBefore}`],
       ...fault.members.flatMap(({ pod, goneAtMs, readyAtMs }): Seen[] => [
         [goneAtMs, `${pod} ${faultTraits[fault.kind].state}`],
         [readyAtMs, `${pod} ${faultTraits[fault.kind].back}`],
@@ -162,15 +162,20 @@ function faults(summary: Summary): Section | null {
       // A leader whose links were changed may well stay one.
       ...(fault.links !== undefined && fault.leaderAfter === null
         ? []
-        : [[fault.leaderAfterAtMs, `${fault.leaderAfter ?? "nobody"} leads`] as const]),
+        : [
+            [
+              fault.leaderAfterAtMs,
+              fault.leaderAfter === null ? "new leader" : `${fault.leaderAfter} is the leader`,
+            ] as const,
+          ]),
       ...fault.observations.map(({ atMs, what }): Seen => [atMs, what]),
-      ...after(fault.failover_ms, "writes served as before"),
-      ...after(fault.clients?.ms, "writes served as before, also at members that were cut off"),
+      ...after(fault.failover_ms, "writes back to normal"),
+      ...after(fault.clients?.ms, "writes back to normal, including at members that were cut off"),
     ];
     const ordered = [...events].sort(([a], [b]) => (a ?? Infinity) - (b ?? Infinity));
     return table(
-      `Fault ${position + 1}, counted from the act`,
-      ["when", "what was seen"],
+      `Fault ${position + 1}, timed from its injection`,
+      ["when", "event"],
       ordered.map(([atMs, what]) => [
         atMs === null || actedAtMs === null ? "not seen" : `+${formatMs(atMs - actedAtMs)}`,
         what,
@@ -180,7 +185,7 @@ function faults(summary: Summary): Section | null {
   const content = html`${shown(faultsTable(summary))}
 ${meanwhile(summary)}
 ${history}
-<p class="note">Failover is counted from the act to the first acknowledged write that began after the last failed or late one, recovery from the end of the fault in the same way. Writes to members that a fault cut off from the majority do not count for failover; they do among the disturbed ones.</p>`;
+<p class="note">Failover is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for failover; they do count as disturbed writes.</p>`;
   return { id: "faults", title: "Faults", content };
 }
 
@@ -200,8 +205,8 @@ function meanwhile({ faults: all }: Summary): Html {
     ];
   });
   return shown({
-    caption: "The network while it lasted, until links were as before or members back",
-    heads: ["fault", "lasted:", "operations due:", "of these failed:", "late means over:"],
+    caption: "Operations during each fault, until links were restored or members were ready again",
+    heads: ["fault", "lasted:", "operations due:", "failed:", "late threshold:"],
     rows,
   });
 }
@@ -221,9 +226,9 @@ function checkerSection(result: CheckerResult, summary: Summary, whole: WholeRun
 
 const outcomes: Readonly<Record<Summary["checks"][number]["outcome"], Result>> = {
   passed: { state: "good", text: "passed" },
-  warned: { state: "doubt", text: "remark" },
+  warned: { state: "doubt", text: "warning" },
   failed: { state: "bad", text: "failed" },
-  skipped: { state: "open", text: "not asked" },
+  skipped: { state: "open", text: "skipped" },
 };
 
 function validity(summary: Summary): Section {
@@ -233,8 +238,8 @@ function validity(summary: Summary): Section {
   );
   const content = html`<ul class="checks">
 ${answers}</ul>
-${summary.warnings.length === 0 ? nothing : html`<h3 class="note">Remarks, which do not make the run invalid</h3>${reasonList(summary.warnings)}`}`;
-  return { id: "validity", title: "Can this run be believed?", content };
+${summary.warnings.length === 0 ? nothing : html`<h3 class="note">Warnings, which do not make the run invalid</h3>${reasonList(summary.warnings)}`}`;
+  return { id: "validity", title: "Is this run valid?", content };
 }
 
 function circumstances(summary: Summary, source: string | null): Section {
@@ -277,7 +282,7 @@ ${
 }
 <details><summary>What the numbers mean</summary>
 <p>Latency runs from the moment an operation was due, not from when it was sent, so that a driver held up by a slow network cannot hide the wait. Percentiles come from histograms merged over all workers, or from the events themselves; none is an average of percentiles. They are exact to 0.1 %.</p>
-<p>Offered counts operations due in the measure phase; achieved counts those answered well in it. Answered well is the share of the offered ones, so that operations never sent count against it.</p>
+<p>Offered counts operations due in the measure phase; achieved counts those that succeeded in it. The success ratio is relative to the offered operations, so operations that were never sent lower it.</p>
 </details>`;
   return { id: "where", title: "How and where it ran", content };
 }

@@ -26,7 +26,7 @@ export interface SummaryTable {
 }
 
 export const objectivesTable = ({ objectives, valid }: Summary): SummaryTable => ({
-  caption: valid ? "What the network was to achieve, and did" : "The run is invalid, so these results decide nothing",
+  caption: valid ? "Objectives and measured values" : "The run is invalid, so these results do not count",
   heads: ["metric", "wanted", "measured", "result"],
   rows: objectives.map((one) => [
     one.metric,
@@ -37,7 +37,8 @@ export const objectivesTable = ({ objectives, valid }: Summary): SummaryTable =>
 });
 
 export const operationsTable = (summary: Summary): SummaryTable => ({
-  caption: "Operations of the measure phase; latency counts from the due time, and failed ones rank behind all others",
+  caption:
+    "Operations of the measure phase; latency is measured from the due time, and failed operations rank as the slowest",
   heads: ["operation", "answered:", "failed:", "offered:", "achieved:", "p50:", "p99:", "p99.9:", "max:"],
   rows: Object.entries(summary.operations).map(([name, { count, errors, offered_rate, achieved_rate }]) => [
     name,
@@ -52,7 +53,7 @@ export const operationsTable = (summary: Summary): SummaryTable => ({
 });
 
 export const faultsTable = ({ faults }: Summary): SummaryTable => ({
-  caption: "What was done, and what it did to writes",
+  caption: "Faults and their effect on writes",
   heads: ["fault", "evidence", "failover:", "longest gap:", "new leader:", "ended:", "recovery:", "writes"],
   rows: faults.map((fault, position) => {
     const { isProved, text } = proofOf(fault);

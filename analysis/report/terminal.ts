@@ -30,7 +30,7 @@ export function renderSummary(summary: Summary, options: RenderOptions): string 
   const wrap = (text: string, indent: number): string => wrapText(clean(text), options.width, indent);
   const sections = [
     heading(summary, paint),
-    remarks("Why the run cannot be believed", summary.reasons, paint, wrap),
+    remarks("Why the run is invalid", summary.reasons, paint, wrap),
     lines(summaryTable(objectivesTable(summary), paint), ...objectiveNotes(summary.objectives, wrap)),
     operations(summary, paint, options.width),
     failures(summary, paint, wrap),
@@ -98,8 +98,8 @@ function remarks(
 /** Why objectives have no value, and why some are judged that nobody wrote. */
 function objectiveNotes(results: readonly ObjectiveResult[], wrap: (text: string, indent: number) => string): string[] {
   const without = results.filter(({ value }) => value === null);
-  const whys = [...Map.groupBy(without, ({ reason }) => reason ?? "nothing gave it one")].map(
-    ([why, own]) => `${own.map(({ metric }) => metric).join(", ")} without value: ${why}`,
+  const whys = [...Map.groupBy(without, ({ reason }) => reason ?? "no measurement")].map(
+    ([why, own]) => `${own.map(({ metric }) => metric).join(", ")} not measured: ${why}`,
   );
   const implied = results.flatMap((result) => (result.implied ? (result.reason ?? []) : []));
   return [...whys, ...implied].map((text) => wrap(`  ${text}.`, 4));

@@ -27,7 +27,7 @@ export function traceFigures({ traces }: TracesFile, measureFromMs: number): Htm
   ];
   return html`<div class="head"><p>${shown.length} of ${plural(traces.length, "sampled operation")}, from driver to member</p>${legend(keys)}</div>
 ${shown.map((one, index) => waterfall(one, `trace-${index + 1}`, colors, measureFromMs))}
-<p class="note">Each bar is placed by the clock of the node it was made on; what begins before the bar above it does so by a difference of clocks.</p>`;
+<p class="note">Each bar uses the clock of the node that recorded it, so clock skew can make a bar start before the one above it.</p>`;
 }
 
 function waterfall(

@@ -38,7 +38,7 @@ export async function readTable<const Of extends Column>(
   const bytes = length === buffer.byteLength ? buffer : buffer.slice(byteOffset, byteOffset + length);
   const metadata = parquetMetadata(bytes);
   const rows = Number(metadata.num_rows);
-  if (rows > length) throw new Error(`it promises ${rows} rows in ${length} bytes`); // before there is memory for them
+  if (rows > length) throw new Error(`it declares ${rows} rows in ${length} bytes`); // before there is memory for them
   const present = all.filter((column) => {
     const found = metadata.schema.find(({ name }) => name === column.name);
     if (found === undefined && added.includes(column.name)) return false;
@@ -54,7 +54,7 @@ export async function readTable<const Of extends Column>(
     const values = type === "INT64" ? new Float64Array(rows) : new Int32Array(rows);
     const column = readColumn(bytes, metadata, name, values);
     const { filled, firstNull } = column;
-    if (filled !== rows) throw new Error(`column ${name} holds ${filled} values, the file promises ${rows} rows`);
+    if (filled !== rows) throw new Error(`column ${name} holds ${filled} values, the file declares ${rows} rows`);
     if (firstNull !== undefined && !nullable) throw new Error(`row ${firstNull} has no ${name}`);
     texts[name] = column.texts;
     data[name] = values instanceof Int32Array ? narrowed(values) : values;

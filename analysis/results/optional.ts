@@ -18,7 +18,7 @@ export async function readOptional<T>(read: () => Promise<T>, reason: string): P
 export async function readTraces(runFolder: string): Promise<Optional<TracesFile>> {
   const found = await readOptional(
     async () => tracesFileSchema.parse(JSON.parse(await readFile(join(runFolder, "traces.json"), "utf8"))),
-    "traces.json is not whole, so no sampled operation is shown.",
+    "traces.json is damaged, so no sampled operation is shown.",
   );
   return found !== null && "traces" in found && found.traces.length === 0 ? null : found;
 }

@@ -102,13 +102,13 @@ async function readDocument<T>(folder: string, file: string, schema: z.ZodType<T
   try {
     document = JSON.parse(text);
   } catch (error) {
-    throw damaged(file, `it is not whole JSON (${firstLine(error)})`);
+    throw damaged(file, `it is not valid JSON (${firstLine(error)})`);
   }
   const found: unknown =
     typeof document === "object" && document !== null && "schema" in document ? document.schema : undefined;
   if (version !== undefined && found !== version) {
-    const rule = `${file} is of version ${JSON.stringify(found) ?? "none"}; this program reads "${version}".`;
-    throw new Damage("results-version", rule, "Analyse the run with the version of orrery that made it.");
+    const rule = `${file} has version ${JSON.stringify(found) ?? "none"}; this program reads "${version}".`;
+    throw new Damage("results-version", rule, "Analyse the run with the version of orrery that created it.");
   }
   const parsed = schema.safeParse(document);
   if (!parsed.success) {
@@ -180,10 +180,10 @@ export async function readRun(folder: string): Promise<RunData> {
 
   const run = spec?.run ?? conductor?.run;
   if (spec !== null && conductor !== null && conductor.run !== spec.run) {
-    damage.push(mismatch(`conductor.json is of run ${conductor.run}, spec.json of run ${spec.run}.`).reason);
+    damage.push(mismatch(`conductor.json is from run ${conductor.run}, spec.json from run ${spec.run}.`).reason);
   }
   if (spec !== null && experiment !== null && experiment.name !== spec.experiment) {
-    damage.push(mismatch(`experiment.yaml is "${experiment.name}", spec.json is of "${spec.experiment}".`).reason);
+    damage.push(mismatch(`experiment.yaml is "${experiment.name}", spec.json is for "${spec.experiment}".`).reason);
   }
   const workers: WorkerData[] = [];
   for (const index of await workerIndices(folder, spec?.workers ?? conductor?.workers.length, damage)) {
@@ -221,7 +221,7 @@ async function workerIndices(folder: string, expected: number | undefined, damag
   }
   const strangers = names.filter((name) => !isIndex(name) || Number(name) >= expected);
   if (strangers.length > 0) {
-    damage.push(mismatch(`workers/ holds ${strangers.join(", ")}, which no worker of this run made.`).reason);
+    damage.push(mismatch(`workers/ holds ${strangers.join(", ")}, which no worker of this run created.`).reason);
   }
   return Array.from({ length: expected }, (_, index) => index);
 }
@@ -235,8 +235,8 @@ async function readWorker(
   const file = `workers/${index}/worker.json`;
   const schema = z.preprocess(withoutOlderFields, workerResultSchema);
   const result = await readDocument(folder, file, schema, workerResultVersion);
-  if (result.worker !== index) throw mismatch(`${file} is of worker ${result.worker}.`);
-  if (run !== undefined && result.run !== run) throw mismatch(`${file} is of run ${result.run}, not ${run}.`);
+  if (result.worker !== index) throw mismatch(`${file} is from worker ${result.worker}.`);
+  if (run !== undefined && result.run !== run) throw mismatch(`${file} is from run ${result.run}, not ${run}.`);
   for (const [operation, results] of Object.entries(result.operations)) {
     const broken = brokenHistogram(results);
     if (broken !== undefined) throw damaged(file, `operations.${operation}.${broken}`);

@@ -66,7 +66,7 @@ export class ResultsDatabase {
       }
       const prepared = await statements.prepare(0);
       if (prepared.statementType !== StatementType.SELECT) {
-        throw badQuery("only queries are allowed (SELECT, FROM, WITH, DESCRIBE, SUMMARIZE): results stay as they are.");
+        throw badQuery("only queries are allowed (SELECT, FROM, WITH, DESCRIBE, SUMMARIZE): results are read-only.");
       }
       const reader = await prepared.runAndReadAll();
       return { columns: reader.columnNames(), rows: reader.getRowsJS().map((row) => row.map(plain)) };

@@ -22,12 +22,12 @@ const namedTable = (heads: readonly string[], rows: readonly (readonly string[])
 
 /** Parts of docs/results.md that are made from code, by name. */
 const parts: Readonly<Record<string, () => string>> = {
-  metrics: () => namedTable(["metric", "what it is"], Object.entries(metricTexts)),
+  metrics: () => namedTable(["metric", "description"], Object.entries(metricTexts)),
   tables: () =>
     [
       "# Files in parquet",
       "Valid as soon as the run ends; no value is null unless it says so. Any reader of parquet opens them.",
-      "`workers/<i>/events.parquet`, one row an operation, warm-up included:",
+      "`workers/<i>/events.parquet`, one row per operation, warm-up included:",
       columnTable(eventColumns, "parquet type"),
       ...builtInCheckers
         .flatMap(({ tables = {}, read }) => (read === undefined ? [] : Object.entries(tables)))
@@ -39,9 +39,9 @@ const parts: Readonly<Record<string, () => string>> = {
       ...Object.entries(sqlTables).map(
         ([name, { description, columns }]) => `## ${name}\n\n${description}\n\n${columnTable(columns)}`,
       ),
-      "# Queries with a name",
+      "# Named queries",
       namedTable(
-        ["name", "what it tells"],
+        ["name", "description"],
         Object.entries(namedQueries).map(([name, { description }]) => [name, description]),
       ),
     ].join("\n\n"),

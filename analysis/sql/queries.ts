@@ -17,14 +17,14 @@ export const namedQueries = {
 FROM events e JOIN runs USING (run) WHERE phase = 'measure' GROUP BY ALL ORDER BY ALL`,
   },
   "keramik-durations": {
-    description: "durations by operation: percentiles from the intended send time, and as a waiting driver sees them",
+    description: "durations by operation: percentiles from the intended send time, and from the actual send time",
     sql: `SELECT run, operation, unnest([0.5, 0.75, 0.9, 0.95, 0.99, 0.999]) AS percentile,
   unnest(quantile_disc(latency_us, [0.5, 0.75, 0.9, 0.95, 0.99, 0.999])) / 1e3 AS latency_ms,
   unnest(quantile_disc(service_us, [0.5, 0.75, 0.9, 0.95, 0.99, 0.999])) / 1e3 AS service_ms
 FROM events WHERE phase = 'measure' GROUP BY run, operation ORDER BY run, operation, percentile`,
   },
   "keramik-nodes": {
-    description: "requests by member and operation: success in percent, well answered per second, and percentiles",
+    description: "requests by member and operation: success in percent, successes per second, and percentiles",
     sql: `SELECT e.run, endpoint AS member, operation, count(*) AS requests,
   100.0 * count(*) FILTER (outcome = 'ok') / count(*) AS success_percent,
   count(*) FILTER (outcome = 'ok') / (any_value(measure_to_us - measure_from_us) / 1e6) AS succeeded_per_s,
@@ -40,7 +40,7 @@ GROUP BY ALL ORDER BY ALL`,
   },
   "keramik-run-time": {
     description:
-      "when each worker sent its first and last operation and had its last answer, beside the planned run time, as in Keramik",
+      "when each worker sent its first and last operation and had its last answer, compared with the planned run time, as in Keramik",
     sql: `SELECT e.run, worker, any_value(measure_to_us - started_us) / 1e6 AS run_time_s,
   min(sent_us - started_us) / 1e6 AS first_sent_s, max(sent_us - started_us) / 1e6 AS last_sent_s,
   max(completed_us - started_us) / 1e6 AS ended_s,
@@ -48,7 +48,7 @@ GROUP BY ALL ORDER BY ALL`,
 FROM events e JOIN runs USING (run) GROUP BY e.run, worker ORDER BY ALL`,
   },
   "keramik-replication": {
-    description: "time from a write's acknowledgement until it shows at each member, by percentile, and how many did",
+    description: "time from a write's acknowledgement until it appears at each member, by percentile, and how many did",
     sql: `WITH spread AS (SELECT *, CASE WHEN seen_us IS NULL THEN NULL ELSE greatest(0, seen_us - accepted_us) END AS after_us
   FROM replication WHERE phase = 'measure')
 SELECT run, member, count(*) AS writes, 100.0 * count(after_us) / count(*) AS seen_percent,

@@ -30,7 +30,7 @@ export function compareStudies(
   const searched = [baseline, candidate].map(({ find }) => find?.most);
   if (common.length === 0 || searched[0] !== searched[1]) {
     const rule = "these studies have no settings in common.";
-    throw new InputError([{ path: candidate.study, rule, fix: "Compare two of the same file." }]);
+    throw new InputError([{ path: candidate.study, rule, fix: "Compare two studies of the same file." }]);
   }
   const [own, others] = [common.map(({ group }) => group), common.map(({ other }) => other)];
   const sides = [sideOf(baseline, own), sideOf(candidate, others)] as const;
@@ -93,7 +93,11 @@ function compareRanges(
   return {
     ...{ better: "higher", scale: "relative", cliffs_delta: 0, p: 1, p_corrected: 1, more_runs: null },
     finding,
-    why: isOpen ? "a search has not ended" : finding === "no-worse" ? "the ranges meet" : "the ranges do not meet",
+    why: isOpen
+      ? "a search has not ended"
+      : finding === "no-worse"
+        ? "the ranges overlap"
+        : "the ranges do not overlap",
     baseline: spread(before, runsBefore),
     candidate: spread(now, runsNow),
     difference: middle(now) - middle(before),

@@ -31,7 +31,9 @@ export async function readStudy(folder: string): Promise<StudyRecord> {
     return studyRecordSchema.parse(JSON.parse(await readFile(file, "utf8")));
   } catch (error) {
     const rule = `this study cannot be read: ${messageOf(error)}.`;
-    throw new InputError([{ at: file, path: "", rule, fix: "Remove its folder to begin it anew; its runs stay." }]);
+    throw new InputError([
+      { at: file, path: "", rule, fix: "Remove its folder to start it from scratch; its runs are kept." },
+    ]);
   }
 }
 

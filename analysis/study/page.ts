@@ -50,7 +50,7 @@ function sectionsOf(record: StudyRecord): Section[] {
       id: "figures",
       title: "Metrics",
       content: html`${key.map((one) => metricFigures(record, one))}
-${others.length === 0 ? nothing : html`<details><summary>${plural(others.length, "other metric")}</summary><p class="note">Those of single members and further percentiles are in runs.csv.</p>${others.map((one) => metricFigures(record, one))}</details>`}`,
+${others.length === 0 ? nothing : html`<details><summary>${plural(others.length, "other metric")}</summary><p class="note">Per-member metrics and more percentiles are in runs.csv.</p>${others.map((one) => metricFigures(record, one))}</details>`}`,
     },
     { id: "runs", title: "Runs", content: runTable(record, key) },
   ];
@@ -68,7 +68,7 @@ const reportOf = (run: string): string => `${pathToRuns}${encodeURIComponent(run
 function runTable(record: StudyRecord, key: readonly Measure[]): Html {
   const fields = [...Object.keys(record.vary), ...(record.find === undefined ? [] : [record.find.most])];
   return table(
-    "In the order they were made",
+    "In chronological order",
     ["run", "verdict", ...fields, ...key.map(({ metric }) => `${metric}:`)],
     record.runs.map((run) => {
       const { sign, word } = headline[run.verdict];

@@ -71,7 +71,7 @@ const searchTable = (record: StudyRecord): string =>
         record.found.map((one) => [wordsOf(one.what), shareText(one), one.faults, one.file].map(inline)),
       )
     : table(
-        ["fault", "acted", "ruled out"],
+        ["fault", "injected", "ruled out"],
         triedFaults(record).map((fault) => [fault.name, String(fault.acted), ruledOutText(fault)].map(inline)),
       );
 

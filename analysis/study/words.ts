@@ -106,7 +106,7 @@ export function leadOf(record: StudyRecord): string {
 }
 
 /** The note under every range. */
-export const confidenceText = `A range holds the true limit in ${formatRatio(confidence)} of searches; at the limit, half of all runs meet their objectives.`;
+export const confidenceText = `A range contains the true limit in ${formatRatio(confidence)} of searches; at the limit, half of all runs meet their objectives.`;
 
 /** A study for a terminal: a line for each combination. */
 export function studyText(record: StudyRecord): string {

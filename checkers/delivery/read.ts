@@ -34,7 +34,7 @@ export interface PeerTables {
   readonly resyncs: z.output<typeof resyncs>;
 }
 
-/** Tables of what peers measured of each other, which the first worker collects. */
+/** Tables of peer-to-peer measurements, which the first worker collects. */
 export const readPeerTables = (runFolder: string): Promise<Optional<PeerTables>> => {
   const rowsOf = async (table: string): Promise<unknown> => {
     const file = `workers/0/${table}.parquet`;
@@ -47,6 +47,6 @@ export const readPeerTables = (runFolder: string): Promise<Optional<PeerTables>>
       linkUse: linkUse.parse(await rowsOf("link_use")),
       resyncs: resyncs.parse(await rowsOf("resyncs")),
     }),
-    "A table of what peers measured of each other is not whole, so nothing of that is shown.",
+    "A table of peer-to-peer measurements is damaged, so these measurements are not shown.",
   );
 };

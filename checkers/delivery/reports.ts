@@ -7,7 +7,7 @@ import { peerTables } from "./tables.ts";
 
 const bytes = z.array(z.int().min(0));
 
-/** `GET /report` of a peer, see nodes/mesh/README.md. Times are ms since 1970; what has a default may be left out. */
+/** `GET /report` of a peer, see nodes/mesh/README.md. Times are ms since 1970; fields with a default are optional. */
 export const reportSchema = z.object({
   name: z.string(),
   plan: z.string().nullable(),
@@ -22,9 +22,9 @@ export const reportSchema = z.object({
    * one in its place was there.
    */
   received: z.array(z.object({ writer: z.string(), latency: z.array(z.tuple([z.number(), z.int()])) })),
-  /** Times in which it lacked writes over a second old. */
+  /** Periods in which the peer lacked writes over a second old. */
   outages: z.array(z.object({ fromMs: z.number(), untilMs: z.number() })).default([]),
-  /** Updates that it sent over new links, beside the length of the whole document. */
+  /** Updates that it sent over new links, with the length of the full document. */
   catchUps: z
     .array(z.object({ neighbour: z.string(), atMs: z.number(), sentBytes: z.int(), wholeBytes: z.int() }))
     .default([]),
@@ -150,14 +150,14 @@ export class Reports {
     };
   }
 
-  /** A peer of which nobody knows what came to it: it might have been the one that got nothing. */
+  /** A peer without a report, which may have received nothing. */
   #unknown(): { readonly problem: string } | undefined {
     for (const [pod, ordinal] of this.#ordinals) {
       const report = this.#reports.get(ordinal);
-      if (report === undefined) return { problem: `${pod} does not tell what came to it; its log may say why` };
+      if (report === undefined) return { problem: `${pod} did not report the writes it received; check its log` };
       if (report.restarted && !this.#faults.some((fault) => hits(fault, ordinal))) {
         return {
-          problem: `${pod} was started again by itself in the run; \`kubectl describe pod ${pod}\` has the reason`,
+          problem: `${pod} restarted unexpectedly during the run; \`kubectl describe pod ${pod}\` has the reason`,
         };
       }
     }
@@ -181,7 +181,7 @@ export class Reports {
     return [...this.#reports].flatMap(([peer, { catchUps }]) => catchUps.map((one) => ({ peer, ...one })));
   }
 
-  /** All pairs but those with a reader that forgot what it had received when it was started again. */
+  /** All pairs but those with a reader that lost its records in a restart. */
   #makePairs(): Pair[] {
     const latencies = new Map<number, ReadonlyMap<number, Latencies>>();
     for (const [reader, { received, restarted }] of this.#reports) {
@@ -258,7 +258,7 @@ const bytesOf = (catchUps: Report["catchUps"]): { readonly part: number; readonl
 
 const countOf = (latencies: Latencies): number => latencies.reduce((sum, [, count]) => sum + count, 0);
 
-/** Nothing where nobody wrote; writes of which none arrived are another matter. */
+/** Has no value if no peer wrote, unlike when writes were made and none arrived. */
 const durationAt = (name: string, latencies: Latencies, share: number, hasWritten: boolean): Measurements => {
   const value = percentile(latencies, share);
   if (value !== null) return { [name]: { value } };

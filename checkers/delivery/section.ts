@@ -32,15 +32,8 @@ function resyncTable(resyncs: PeerTables["resyncs"], { faults }: Summary): Html 
   return rows.length === 0
     ? nothing
     : table(
-        "How peers caught up, counted from the end of each fault; of a killed peer, from its new start",
-        [
-          "fault",
-          "peers behind:",
-          "half had everything after:",
-          "all after:",
-          "sent over new links:",
-          "whole documents:",
-        ],
+        "Catch-up times, from the end of each fault or the restart of a killed peer",
+        ["fault", "peers behind:", "half caught up after:", "all after:", "sent over new links:", "full documents:"],
         rows,
       );
 }
@@ -53,12 +46,12 @@ function latencyMatrix(pairs: PeerTables["pairs"]): Html {
   if (all.length === 0) return nothing;
   const range = (values: readonly number[]): string =>
     values.length === 0
-      ? "nothing came"
+      ? "nothing received"
       : `${formatMs(values.reduce((a, b) => Math.min(a, b)))} to ${formatMs(values.reduce((a, b) => Math.max(a, b)))}`;
   const every = Math.ceil(ordinals.length / 10);
   return heatMap({
     id: "pairs",
-    title: "Latency from peer to peer, the median",
+    title: "Median latency from peer to peer",
     description: `A row for each peer that wrote, a column for each that received: ${range(all)}.`,
     family: "heat",
     format: formatMs,
@@ -92,7 +85,7 @@ function linkMap(use: PeerTables["linkUse"], { startAtMs, spec: { phases } }: Me
   return heatMap({
     id: "linkuse",
     title: "Bytes per second on each link, both ways",
-    description: `${plural(links.length, "row")}, one a link; empty where nothing came.`,
+    description: `${plural(links.length, "row")}, one per link; empty where nothing was received.`,
     family: "rate",
     format,
     rows: links.map(([name, own]) => {

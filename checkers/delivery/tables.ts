@@ -12,7 +12,7 @@ export const peerTables = {
       column("received", "INT32", "writes that arrived"),
       column("p50_ms", "DOUBLE", "median of their latency", true),
       column("p99_ms", "DOUBLE", "its 99th percentile", true),
-      column("max_ms", "DOUBLE", "the longest", true),
+      column("max_ms", "DOUBLE", "maximum latency", true),
     ],
   },
   outages: {

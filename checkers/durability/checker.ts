@@ -5,7 +5,7 @@ import { writesNeeded } from "./sample-size.ts";
 export const durability: BuiltInChecker = {
   name: "durability",
   title: "Durability",
-  check: { name: "durability-unread", title: "Were enough acknowledged writes read back to show a loss?" },
+  check: { name: "durability-unread", title: "Were enough acknowledged writes read back to detect a loss?" },
   metrics: {
     lost_writes: {
       kind: "count",
@@ -31,7 +31,7 @@ export const durability: BuiltInChecker = {
   objectiveProblem: (metric, place, _, system) =>
     system.described !== undefined && durability.judgedOperations?.(metric, system)?.length === 0
       ? {
-          rule: `${metric.subject} needs an operation that writes, and one that reads; the load need not have the latter.`,
+          rule: `${metric.subject} needs a write operation and a read operation; the workload does not have to use the read.`,
           fix: [{ [place]: null }, "describe them with `writes` and `reads`"],
         }
       : undefined,

@@ -13,7 +13,7 @@ type Value = string | null | typeof overruled;
 export interface Reader {
   /** Who can be asked; null stands for whichever member the connector chooses. */
   readonly members: readonly (number | null)[];
-  /** @throws Error when it is not told now */
+  /** @throws Error if the value cannot be read now */
   read(key: string, member: number | null): Promise<Value>;
 }
 
@@ -45,11 +45,11 @@ const mostFailures = 8;
 /** Part of the time that the first round may take: members that lack a write need the rest to catch up. */
 const firstRound = 0.5;
 
-/** A key and what members last said of it. */
+/** A key and the members' latest answers for it. */
 interface Look {
   readonly expected: ExpectedKey;
   found: ReadonlyMap<number | null, Value>;
-  /** The reason why nobody has told its value; undefined as long as nobody was asked. */
+  /** Why no member has returned its value; undefined until a member is queried. */
   problem: string | undefined;
 }
 
@@ -58,7 +58,7 @@ const isExpected = ({ possible }: ExpectedKey, value: Value): boolean =>
 
 /**
  * Reads written keys back from every member and compares. Keys that some member lacks are read again until all members that
- * answer have them, or the time is over. Keys that nobody tells are counted as unread, and nothing is concluded from
+ * answer have them, or the time is over. Keys that no member returns count as unread, and nothing is concluded from
  * them; keys for which there was no time are left out.
  *
  * @returns the result, and why keys could not be read
@@ -137,7 +137,7 @@ function exampleOf(look: Look, run: string): Example {
 
 async function lookAtAll(looks: readonly Look[], reader: Reader, timeLeft: () => boolean): Promise<void> {
   const failures = new Map<number | null, number>();
-  /** @returns the reason why the member does not tell */
+  /** @returns the reason why the member did not answer */
   const ask = async (key: string, member: number | null, found: Map<number | null, Value>) => {
     const failed = failures.get(member) ?? 0;
     if (failed >= mostFailures) return "members do not answer";

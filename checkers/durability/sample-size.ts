@@ -5,7 +5,7 @@ import { averageSize, type ValueSizes } from "../../schema/value-sizes.ts";
  */
 export const lossToShow = { share: 0.1, unseenProbability: 0.001 };
 
-/** Share of the writes that go to keys of their own, and so tell whether they were lost. */
+/** Share of the writes that go to write-once keys, where a loss is detectable. */
 export const sampledShare = 0.5;
 
 /** Most keys that are read back: enough to show a loss of 0.2 %, however long the run is. */

@@ -33,7 +33,7 @@ const settledAfterMs = 1_000;
 /**
  * Chooses the keys that one worker writes. A key that is written again hides whether the write before was lost. So half of the
  * writes go to keys of their own, which are read back after the load: a random sample of all writes, whatever number of keys the
- * experiment has. The other half writes the experiment's keys again and again, which shows old values.
+ * experiment has. The other half writes the experiment's keys repeatedly, which exposes stale reads.
  *
  * To see whether deletes are lost, half of the sampled keys are deleted later, where the load has deletes.
  */

@@ -14,16 +14,18 @@ function formatAtMost(share: number): string {
 const readBackText = ({ acknowledged, keys_checked: read }: Found): string =>
   `of ${plural(acknowledged, "acknowledged write")}, ${read === 0 ? "none" : formatCount(read)} ${read > 1 ? "were" : "was"} read back`;
 
-/** `of 141 acknowledged writes, 60 were read back; a loss of 12 % or more would have shown` */
+/** `of 141 acknowledged writes, 60 were read back; enough to detect a loss of 12 % or more` */
 export function shownLossText(found: Found): string {
   const { acknowledged, shown_loss: shown } = found;
   const what =
-    shown === 1 ? "no loss would surely have shown" : `a loss of ${formatAtMost(shown ?? 1)} or more would have shown`;
+    shown === 1
+      ? "too few to be sure of detecting any loss"
+      : `enough to detect a loss of ${formatAtMost(shown ?? 1)} or more`;
   return `${readBackText(found)}${shown === undefined || acknowledged === 0 ? "" : `; ${what}`}`;
 }
 
 /**
- * `of 637 acknowledged writes, 327 were read back and none was lost; a loss of 2 % or more would have shown`, or
+ * `of 637 acknowledged writes, 327 were read back and none was lost; enough to detect a loss of 2 % or more`, or
  * `of 637 acknowledged writes, 327 were read back: 3 were lost, 12 are missing at member 1`
  */
 export function writesText(found: Found): string {
@@ -56,7 +58,7 @@ export function membersText(ordinals: readonly number[]): string {
   return `${ordinals.length === 1 ? "member" : "members"} ${named}${more}`;
 }
 
-/** The beginning of a value says which write it is of. */
+/** The start of a value identifies its write. */
 const shortened = (value: string): string => (value.length > 32 ? `${value.slice(0, 31)}…` : value);
 
 /** A lost or missing write in the columns of {@link lostWriteHeads}. */
@@ -73,4 +75,4 @@ export const lostWriteCells = ({
   `${found === null ? "nothing" : shortened(found)}${earlierRun ? ", left by an earlier run" : ""}`,
   lost ? (members.length === 0 ? "the network" : "every member that answered") : membersText(members),
 ];
-export const lostWriteHeads = ["key", "expected", "found", "at"];
+export const lostWriteHeads = ["key", "expected", "found", "missing at"];

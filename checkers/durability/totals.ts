@@ -4,7 +4,7 @@ import { lossToShow } from "./sample-size.ts";
 
 type Found = NonNullable<Summary["durability"]>;
 
-/** Sums of what all workers found when they read back acknowledged writes; null where none did. */
+/** Sums the read-back results of all workers; null if no worker read its writes back. */
 export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Summary["durability"] {
   const results = workers.flatMap((worker) => worker.result.durability ?? []);
   if (results.length === 0) {

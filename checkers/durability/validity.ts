@@ -8,11 +8,12 @@ import { membersText, shownLossText } from "./text.ts";
 import type { durabilityOf } from "./totals.ts";
 
 export const fixes = {
-  serve: "See that the network serves at the end of the run, or lengthen workload.phases.cooldown; then run again.",
-  faster: "See why members did not answer for these keys at the end of the run: their logs may say it.",
-  more: "Write more: measure longer (workload.phases.measure), raise the rate, or give writes more weight (workload.operations). A client of your own can write more keys only once.",
+  serve:
+    "Check that the network serves requests at the end of the run, or lengthen workload.phases.cooldown; then run again.",
+  faster: "Check the members' logs for why they did not return these keys at the end of the run.",
+  more: "Write more: measure longer (workload.phases.measure), raise the rate, or give writes more weight (workload.operations). A custom client can write a larger share of its keys only once.",
   moreKeys:
-    "Let the fault come later, or raise the rate of writes, so that more is written before it; or add reads that must find the latest value.",
+    "Start the fault later or raise the write rate, so that more is written before it; or add reads that must return the latest value.",
 } as const;
 
 /** With fewer keys that keep the value written before a fault, a loss may go undetected. */
@@ -29,10 +30,10 @@ export function doubtsOf(run: MeasuredRun, totals: Totals): { unknown: Doubt[]; 
   const gaps = isJudged ? unknown : warnings;
   const without = workers.filter(({ result }) => result.durability === null).length;
   if (without > 0)
-    gaps.push({ text: `${plural(without, "worker")} did not read back what was written.`, fix: fixes.serve });
+    gaps.push({ text: `${plural(without, "worker")} did not read back the acknowledged writes.`, fix: fixes.serve });
   const { acknowledged = 0, keys_checked: checked = 0, keys_unread: unread = 0, members = [] } = totals ?? {};
   if (unread > 0) {
-    const text = `${plural(unread, "key")} could not be read back; what was written there may be lost.`;
+    const text = `${plural(unread, "key")} could not be read back; the affected writes may be lost.`;
     gaps.push({ text, fix: checked > 0 ? fixes.faster : fixes.serve });
   } else if (acknowledged > 0 && checked === 0) {
     gaps.push({ text: "writes were acknowledged, but no key was read back.", fix: fixes.serve });
@@ -43,7 +44,7 @@ export function doubtsOf(run: MeasuredRun, totals: Totals): { unknown: Doubt[]; 
 
   const silent = members.filter(({ keys }) => keys < checked / 2).map(({ ordinal }) => ordinal);
   if (silent.length > 0 && hasObjective("missing_writes")) {
-    const text = `${membersText(silent)} told of few keys or none, so nobody knows what is missing there.`;
+    const text = `${membersText(silent)} answered for few or no keys, so missing writes cannot be detected there.`;
     unknown.push({ text, fix: fixes.serve });
   } else if (silent.length > 0 && !hasLeader(run)) {
     const served = new Set<number>();
@@ -51,20 +52,20 @@ export function doubtsOf(run: MeasuredRun, totals: Totals): { unknown: Doubt[]; 
       if (ok) served.add(endpoint);
     });
     const gone = silent.filter((ordinal) => served.has(ordinal));
-    const text = `${membersText(gone)} answered during the load and no longer after it: it may serve no more.`;
+    const text = `${membersText(gone)} answered during the load but not after it, and may have stopped serving.`;
     if (gone.length > 0) warnings.push({ text, fix: fixes.serve });
   }
 
   const revealing = hasObjective("lost_writes") ? countRevealingKeys(run, fewestRevealingKeys) : undefined;
   if (revealing !== undefined && revealing < fewestRevealingKeys) {
     const which = revealing === 0 ? "every key" : `all but ${plural(revealing, "key")}`;
-    const text = `${which} written before the fault had been written again when somebody looked, so lost writes would hardly show.`;
+    const text = `${which} written before the fault had been overwritten before being read, so lost writes could go undetected.`;
     (revealing === 0 ? unknown : warnings).push({ check: "nothing-judged", text, fix: fixes.moreKeys });
   }
 
   const overruled = workers.reduce((sum, { result }) => sum + (result.durability?.overruled ?? 0), 0);
   if (overruled > 0) {
-    const text = `${overruled} acknowledged writes were set aside by the system's own rules for conflicts; they do not count as lost.`;
+    const text = `${overruled} acknowledged writes were discarded by the system's conflict resolution; they do not count as lost.`;
     warnings.push({ check: "overruled-writes", text, fix: "See workloads/<system>/README.md for when that happens." });
   }
   return { unknown, warnings };

@@ -20,7 +20,7 @@ const isAcknowledged = (write: Write): boolean => Number.isFinite(write.acknowle
 
 /**
  * The writes that may be the last one of their key: all but those that had settled before some acknowledged write
- * began. Writes that overlap may take effect in any order.
+ * began. Overlapping writes may take effect in any order.
  */
 export function possiblyFinal(writes: readonly Write[]): Write[] {
   const latestStartUs = writes.reduce(
@@ -30,7 +30,7 @@ export function possiblyFinal(writes: readonly Write[]): Write[] {
   return writes.filter((write) => write.settledUs >= latestStartUs);
 }
 
-/** Values a key may have in the end; undefined when nothing was acknowledged, so that what was there before may be. */
+/** Allowed final values of a key; undefined if no write was acknowledged, because any earlier value may remain. */
 export function possibleValues(writes: readonly Write[]): Set<string | null> | undefined {
   return writes.some(isAcknowledged) ? new Set(possiblyFinal(writes).map((write) => write.value)) : undefined;
 }
@@ -101,7 +101,7 @@ export class WriteLog {
     });
   }
 
-  /** Keys with an acknowledged write, and what each may hold in the end. */
+  /** Keys with an acknowledged write, and the allowed final values of each. */
   *expected(): Generator<ExpectedKey> {
     for (const [key, written] of this.#keys) {
       const possible = possibleValues(written.writes);

@@ -4,7 +4,7 @@ import type { BuiltInChecker } from "../checker.ts";
 export const linearizability: BuiltInChecker = {
   name: "linearizability",
   title: "Linearizability",
-  check: { name: "history-unchecked", title: "Could Orrery check, for every key, that the reads fit the writes?" },
+  check: { name: "history-unchecked", title: "Could the history of every key be checked for linearizability?" },
   appliesTo: ({ linearizable }) => linearizable === true,
   metrics: {
     linearizable: {
@@ -15,7 +15,7 @@ export const linearizability: BuiltInChecker = {
   },
   violations: {
     "old-values": {
-      description: "Clients saw results that no order of the operations explains.",
+      description: "Clients saw results that are not linearizable.",
       metric: "linearizable",
       min: 1,
       strict: true,

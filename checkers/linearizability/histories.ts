@@ -28,7 +28,7 @@ export interface Violation {
 
 /** Result of checking the histories of a run's keys. */
 export interface Histories {
-  /** Those that were read: the others tell nothing. */
+  /** Keys that were read; other keys cannot show a violation. */
   readonly keys: number;
   readonly accesses: number;
   /** Reads of keys that had a value at some time: the others would find nothing whatever the network does. */
@@ -88,7 +88,7 @@ export function checkHistories(
         violated.push({ worker, history });
       } else if (answer === undefined) {
         total.unchecked += 1;
-        if (problem === undefined) reasons.add("too many operations at a time for the search to end");
+        if (problem === undefined) reasons.add("too many concurrent operations for the search to finish");
       }
     }
   }
@@ -103,18 +103,18 @@ export function checkHistories(
 const proofOf = ({ accesses, initial }: History, steps: number): readonly LoggedAccess[] =>
   shortestProof(accesses, initial, { steps }) as readonly LoggedAccess[];
 
-/** The reason why nothing can be said of a worker's keys: a write of which nobody knows key or value explains anything. */
+/** Why a worker's keys cannot be checked: a write with an unknown key or value could explain any read. */
 function whyUnknown({ events }: Worker, writes: readonly string[]): string | undefined {
   const { accesses } = events;
   if (accesses === null) {
-    return "its event log is of an older version and tells no keys";
+    return "its event log is from an older version and has no keys";
   }
   let unknown = 0;
   for (let row = 0; row < events.rows; row += 1) {
     const isWrite = writes.includes(events.operations[events.operation[row] ?? -1] ?? "");
     unknown += isWrite && accesses.key[row] === -1 ? 1 : 0;
   }
-  return unknown === 0 ? undefined : `nobody knows what ${unknown} of its writes wrote`;
+  return unknown === 0 ? undefined : `the key and value of ${unknown} of its writes are unknown`;
 }
 
 /** The history of each key; one is made at a time, so that memory does not grow with their number. */
@@ -135,7 +135,7 @@ function* historiesOf({ events }: Worker): Generator<History> {
   }
 }
 
-/** Rows that tell a key, those of the first key first; in the order of the event log for each. */
+/** Rows that have a key, sorted by key and then in event log order. */
 function rowsByKey({ key, keys }: AccessColumns): Int32Array {
   const places = new Int32Array(keys.length + 1);
   for (let row = 0; row < key.length; row += 1) {

@@ -8,7 +8,7 @@ import { historySection } from "./section.ts";
 
 export const fixes = {
   moreKeys:
-    "Run again with more keys (workload.parameters.keys) or a lower rate, so that fewer operations meet at a key.",
+    "Run again with more keys (workload.parameters.keys) or a lower rate, so that fewer operations overlap on a key.",
   moreWrites: "Give the operations that write more weight (workload.operations), or measure longer.",
 } as const;
 
@@ -19,11 +19,11 @@ export function judge(run: MeasuredRun): BuiltInJudgement {
   const history = historySummary(histories, run);
   const share = linearizableShare(histories);
   const isJudged = run.objectives.some(({ metric }) => metric === "linearizable");
-  const whyEmpty = histories.compared === 0 ? "no read was answered at a key that had a value" : undefined;
+  const whyEmpty = histories.compared === 0 ? "no read was answered for a key that had a value" : undefined;
   const doubts: Doubt[] = [];
   if (histories.unchecked > 0 || histories.reasons.length > 0) {
     doubts.push({
-      text: `whether the network is linearizable is not known for certain: ${whyUnchecked(histories)}.`,
+      text: `linearizability could not be fully checked: ${whyUnchecked(histories)}.`,
       fix: fixes.moreKeys,
     });
   }
@@ -48,9 +48,9 @@ export function judge(run: MeasuredRun): BuiltInJudgement {
   return {
     metrics: share === undefined ? {} : { linearizable: share },
     violations:
-      histories.violated === 0 ? [] : [{ kind: "old-values", text: "no order explains what was read", ...evidence }],
+      histories.violated === 0 ? [] : [{ kind: "old-values", text: "the reads are not linearizable", ...evidence }],
     ...(isJudged ? { unknown: doubts } : { warnings: doubts }),
-    coverage: `${plural(histories.accesses, "operation")} on ${formatCount(histories.keys)} keys were put in order.`,
+    coverage: `${plural(histories.accesses, "operation")} on ${formatCount(histories.keys)} keys were checked.`,
     explain: () => (share === undefined ? whyUnchecked(histories) : whyEmpty),
     amend: (summary) => ({ ...summary, history }),
     section: () => historySection(history),

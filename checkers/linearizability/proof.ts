@@ -55,19 +55,20 @@ function proofOf({ worker, key, proof }: Violation, { measureFromMs }: MeasuredR
 const letter = (index: number): string =>
   `${String.fromCharCode(65 + (index % 26))}${index < 26 ? "" : Math.floor(index / 26) + 1}`;
 
-const mostTold = 6;
+const mostListed = 6;
 
-/** `no order explains key w0-7: put A (0 ms to 3 ms), put B (5 ms to 9 ms), get found A (12 ms to 13 ms), ...` */
+/** `key w0-7 is not linearizable: put A (0 ms to 3 ms), put B (5 ms to 9 ms), get found A (12 ms to 13 ms), ...` */
 export function proofText({ key, operations }: Proof): string {
   const fromMs = operations[0]?.from_ms ?? 0;
-  const told = operations.slice(0, mostTold).map((one) => {
+  const listed = operations.slice(0, mostListed).map((one) => {
     const end = one.to_ms === null ? "on, never answered" : `to ${formatMs(one.to_ms - fromMs)}`;
     return `${operationText(one)} (${formatMs(one.from_ms - fromMs)} ${end})`;
   });
-  const more = operations.length > mostTold ? [`and ${operations.length - mostTold} more`] : [];
+  const more = operations.length > mostListed ? [`and ${operations.length - mostListed} more`] : [];
   const [first] = operations;
-  if (operations.length === 1 && first?.value != null && !first.earlier_run) more.push("which no write had left there");
-  return `no order explains key ${key}: ${[...told, ...more].join(", ")}; counted from ${momentText(fromMs)}`;
+  if (operations.length === 1 && first?.value != null && !first.earlier_run)
+    more.push("a value that no write had stored");
+  return `key ${key} is not linearizable: ${[...listed, ...more].join(", ")}; times are relative to ${momentText(fromMs)}`;
 }
 
 /** `put A`, `delete`, `get found A`, `get found nothing`, `get found A, left by an earlier run`. */
@@ -81,6 +82,6 @@ export const operationText = ({
     ? `${operation} found ${value ?? "nothing"}${isEarlier ? ", left by an earlier run" : ""}`
     : [operation, value ?? []].flat().join(" ");
 
-/** An instant by the beginning of the measure phase, to the millisecond. */
+/** Formats a time relative to the start of the measure phase, to the millisecond. */
 export const momentText = (ms: number): string =>
   `${(Math.abs(ms) / 1000).toFixed(3)} s ${ms < 0 ? "before" : "into"} the measure phase`;

@@ -5,7 +5,7 @@ export interface Access {
   readonly value: number | null;
   /** By one clock for all accesses of a key, µs. It took effect between the two, both included. */
   readonly startUs: number;
-  /** Infinity for a write of which nobody knows what became of it: it takes effect at any later time, or never. */
+  /** Infinity for a write with an unknown outcome, which takes effect at any later time, or never. */
   readonly endUs: number;
   /** It was sent more than once, and may take effect again at any later time. */
   readonly repeats?: boolean;
@@ -53,7 +53,7 @@ interface Settled {
 }
 
 /**
- * Divides accesses into those that took effect for certain, by start, and writes that may have. A write that nobody read
+ * Divides accesses into those that took effect for certain, by start, and writes that may have. A write that was never read
  * and that may never have taken effect explains nothing, and is left out.
  */
 function settled(accesses: readonly Access[], initial: number | null): Settled {
@@ -100,8 +100,8 @@ interface Place {
  * has been at (2017), and two rules that hold for a register and save most choices:
  *
  * - A read of the present value can come at once.
- * - A write that nobody else's reads depend on, with all of its own reads, can come at once as soon as the present value
- *   is not needed any more: nothing after it can tell.
+ * - A write that no other reads depend on, with all of its own reads, can come at once as soon as the present value
+ *   is not needed any more: no later operation can observe the difference.
  *
  * @returns undefined when the budget was used up before there was an answer
  */
@@ -171,7 +171,7 @@ function pastLone(needed: readonly Access[], { value, next }: Place): Pick<Place
   return { value, next };
 }
 
-/** Makes the function that tells the ways on from a place; accesses that can come at once are the only one. */
+/** Returns a function that lists the next steps from a search state. Accesses that can apply immediately are the only step. */
 function choices(needed: readonly Access[], writers: Settled["writers"]) {
   const lastStarts = (wanted: Access["kind"]): ReadonlyMap<Value, number> =>
     new Map(needed.filter(({ kind }) => kind === wanted).map(({ value, startUs }) => [value, startUs]));

@@ -11,19 +11,19 @@ export function historySection(history: NonNullable<Summary["history"]>): Html {
   const { keys, operations, violated, unchecked, unchecked_because: why, proof } = history;
   const state: Result =
     violated > 0
-      ? { state: "bad", text: `${plural(violated, "key")} had a history that no order explains.` }
+      ? { state: "bad", text: `${plural(violated, "key")} had a history that is not linearizable.` }
       : why.length > 0
         ? {
             state: "doubt",
-            text: `Not known of ${unchecked > 0 ? plural(unchecked, "key") : "some keys"}: ${why.join("; ")}.`,
+            text: `Could not check ${unchecked > 0 ? plural(unchecked, "key") : "some keys"}: ${why.join("; ")}.`,
           }
-        : { state: "good", text: "There was one for every key." };
-  return html`<p>Operations on a key have to seem to take effect one after the other, each between its call and its answer, and each read has to find the last write. Such an order was looked for in ${plural(operations, "operation")} on ${plural(keys, "key")}.
+        : { state: "good", text: "Every key is linearizable." };
+  return html`<p>A key is linearizable if its operations appear to take effect one at a time, each between its call and its answer, and each read returns the latest write. The check covered ${plural(operations, "operation")} on ${plural(keys, "key")}.
 ${state}</p>
 ${proof === null ? nothing : figure(proof)}`;
 }
 
-/** The proof as bars. Only their order tells something, so that instants are drawn at equal distances. */
+/** Draws the proof as bars. Only the order matters, so instants are drawn at equal distances. */
 function figure({ key, worker, operations }: Proof): Html {
   const fromMs = operations[0]?.from_ms ?? 0;
   const instants = [...new Set(operations.flatMap(({ from_ms, to_ms }) => [from_ms, to_ms ?? []].flat()))];
@@ -44,7 +44,7 @@ function figure({ key, worker, operations }: Proof): Html {
   });
   return html`${lanes({
     id: "history-proof",
-    title: "The fewest operations that no order explains",
+    title: "Minimal history that is not linearizable",
     description: `On key ${key}: ${rows.map(({ hint }) => hint).join("; then ")}.`,
     keys: [
       { name: "writes", color: colors.writes, shape: "swatch" },
@@ -52,5 +52,5 @@ function figure({ key, worker, operations }: Proof): Html {
     ],
     rows,
   })}
-<p class="note">All on key <code>${key}</code>, by worker ${String(worker)}; equal letters are equal values. Bars show what came before what, not how long it took; 0 ms is ${momentText(fromMs)}.</p>`;
+<p class="note">All on key <code>${key}</code>, by worker ${String(worker)}; equal letters are equal values. Bars show order, not duration; 0 ms is ${momentText(fromMs)}.</p>`;
 }

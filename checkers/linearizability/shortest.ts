@@ -21,7 +21,7 @@ export function shortestProof(accesses: readonly Access[], initial: number | nul
   return [...reads, ...writes].sort((a, b) => a.startUs - b.startUs);
 }
 
-/** The writes begun and the reads ended when it could first be told, or up to twice as many. */
+/** The writes started and the reads completed when the violation first became detectable, or up to twice as many. */
 function shortestBeginning(
   accesses: readonly Access[],
   proves: (part: readonly Access[]) => boolean,

@@ -12,7 +12,7 @@ const path = "observe.replication";
 export const replication: BuiltInChecker<FollowedWrites | null> = {
   name: "replication",
   title: "Replication",
-  check: { name: "replication", title: "Was every acknowledged write followed to every member?" },
+  check: { name: "replication", title: "Was every acknowledged write tracked to every member?" },
   metrics: {
     persisted_ratio: {
       kind: "ratio",
@@ -73,17 +73,17 @@ export const replication: BuiltInChecker<FollowedWrites | null> = {
         ({ kind }, index) =>
           faultTraits[kind].shiftsClocks === true && {
             path: `faults[${index}]`,
-            rule: "members tell by their own clocks when a write reached them, which observe.replication relies on.",
-            fix: [{ [`faults[${index}]`]: null }, "follow writes in a run of its own"],
+            rule: "members use their own clocks to report when a write reached them, which observe.replication relies on.",
+            fix: [{ [`faults[${index}]`]: null }, "observe replication in a separate run"],
           },
       ),
       changesOfNumber(actions).length > 0 && {
         ...{ path, fix },
-        rule: "it is measured at all members for the whole run, and actions change who they are.",
+        rule: "it is measured at all members for the whole run, and actions change the set of members.",
       },
       system.judged?.replication?.length === 0 && {
         ...{ path, fix },
-        rule: `members of a ${system.title} do not tell what reaches them, so writes cannot be followed.`,
+        rule: `members of a ${system.title} do not report the writes they receive, so replication cannot be observed.`,
       },
     );
   },

@@ -1,6 +1,6 @@
 /**
  * Columns of `replication.parquet`; times as in `events.parquet`, all of one row by one clock. `state`: `seen`;
- * `missing`, not seen within the deadline by a feed that told everything; `unknown`, not seen, but it may have been
+ * `missing`, not seen within the deadline by a feed without gaps; `unknown`, not seen, but it may have been
  * missed.
  */
 export const replicationColumns = [
@@ -10,13 +10,18 @@ export const replicationColumns = [
   { name: "accepted_by", type: "INT32", nullable: false, description: "ordinal of the member that acknowledged it" },
   { name: "sent_us", type: "INT64", nullable: false, description: "when the write was sent" },
   { name: "accepted_us", type: "INT64", nullable: false, description: "when its acknowledgement arrived" },
-  { name: "member", type: "INT32", nullable: false, description: "ordinal of the member looked at" },
+  { name: "member", type: "INT32", nullable: false, description: "ordinal of the observed member" },
   {
     name: "not_before_us",
     type: "INT64",
     nullable: true,
-    description: "when it was known not to be there yet, if the moment it showed is uncertain; else null",
+    description: "last time the write was known to be absent, if its arrival time is uncertain; otherwise null",
   },
-  { name: "seen_us", type: "INT64", nullable: true, description: "when it showed at the member; null if not seen" },
+  {
+    name: "seen_us",
+    type: "INT64",
+    nullable: true,
+    description: "when the write appeared at the member; null if not seen",
+  },
   { name: "state", type: "STRING", nullable: false, description: "seen, missing or unknown" },
 ] as const;

@@ -27,7 +27,7 @@ export function judge(run: AnalyzedRun<FollowedWrites | null>, deadlineMs: numbe
   return {
     metrics,
     ...doubtsOf(run, found, writes),
-    coverage: `${plural(found.all.events, "write")} followed to ${plural(found.members.length, "member")}, each time known to ${formatMs(found.errorMs)}.`,
+    coverage: `${plural(found.all.events, "write")} tracked to ${plural(found.members.length, "member")}; times are accurate to ${formatMs(found.errorMs)}.`,
     tables: [replicationTable(replication, nodes)],
     samples: { ...(writes && { writes: writes.count }), replication: found.all.events },
     explain: (name) => (Number.isFinite(metrics[name]) ? undefined : whyNoValue(name, name in metrics, found, writes)),

@@ -98,7 +98,7 @@ export class ReplicationLog {
   /**
    * Writes `replication.parquet`, and forgets the rows.
    *
-   * @param missed True when events at a member between two instants may not have been told.
+   * @param missed True when events at a member between two instants may not have been reported.
    * @param endUs When observation ended.
    */
   async write(

@@ -11,27 +11,27 @@ export interface Sighting {
   readonly notBeforeUs: number;
 }
 
-/** Is told of events that show at one member. */
+/** Receives the events that appear at one member. */
 export interface SightingSink {
   seen(event: string, at: Sighting): void;
   caughtUp(covers: (event: string) => boolean, at: Sighting): void;
 }
 
-/** A stretch in which what happened at the member may have been missed, µs. */
+/** An interval in which events at the member may have been missed, µs. */
 interface Gap {
   readonly fromUs: number;
   readonly toUs: number;
   readonly why: string;
 }
 
-/** More gaps than these are told as one long one. */
+/** Gaps beyond this number are reported as one long gap. */
 const mostGaps = 100;
 
 /**
  * The feed of one member, over all its streams: gives arrivals their time, and keeps account of the stretches in which
  * nothing could be seen.
  *
- * Events that arrive as they happen are stamped with this worker's clock. What a new stream tells of the time
+ * Events that arrive as they happen are stamped with this worker's clock. An event that a new stream reports from the time
  * before it gets the member's own time where it says it, put on this clock by the shortest way of a message seen so far;
  * else only the two ends are known: when the last stream fell silent, and now.
  */
@@ -41,7 +41,7 @@ export class MemberWatch implements MemberFeed {
   readonly #clock: Clock;
   readonly #sink: SightingSink;
   readonly #gaps: Gap[] = [];
-  /** Beyond the shortest way so far: what the feed, and this worker, made messages wait. */
+  /** Delay that the feed and this worker added to messages, above the shortest transit time so far. */
   readonly #lag = emptyHistogram();
   #open = false;
   #heardUs: number;
@@ -103,7 +103,7 @@ export class MemberWatch implements MemberFeed {
     return closed || (!this.#open && this.#lostUs < toUs);
   }
 
-  /** Time spent on taking what arrived, ms. */
+  /** Time spent processing messages, ms. */
   get busyMs(): number {
     return this.#busyMs;
   }

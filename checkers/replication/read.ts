@@ -16,9 +16,9 @@ export interface FollowedWrite {
   readonly atMs: number;
   /** Ordinal of the member that acknowledged it. */
   readonly acceptedBy: number;
-  /** It showed there in the end; undefined when nobody knows. */
+  /** True if the write eventually appeared there; undefined if unknown. */
   readonly isPersisted: boolean | undefined;
-  /** Time until it showed at each member, ms: infinity when that is over the deadline, NaN when nobody knows. */
+  /** Time until the write appeared at each member, ms: infinity when that is over the deadline, NaN if unknown. */
   readonly times: readonly number[];
 }
 

@@ -17,7 +17,7 @@ export function replicationSection(summary: Summary): Html | null {
 ${table(caption, heads, rows)}
 ${writesTable(summary)}
 ${faultTable(summary, found)}
-<p class="note">Accepted: acknowledged writes, at a member those that it acknowledged. Persisted: the share that showed at the member that acknowledged them. Replicated: the share that showed there within ${formatMs(found.deadline_ms)}. 0 ms: it showed there before its writer was told. Each time may be off by ${formatMs(found.error_ms)} to either side.</p>`;
+<p class="note">Accepted: acknowledged writes, at a member those that it acknowledged. Persisted: the share that appeared at the member that acknowledged them. Replicated: the share that appeared there within ${formatMs(found.deadline_ms)}. 0 ms: the write appeared before the client received the acknowledgement. Each time may be off by ${formatMs(found.error_ms)} to either side.</p>`;
 }
 
 /** Times to replicate to a majority, to all members and to each, as ranges on a logarithmic scale. */
@@ -90,7 +90,7 @@ export function replicationTable(found: Found, nodes: Nodes): TextTable {
     return [formatCount(count), share(persisted), share(replicated)];
   };
   return {
-    caption: "From the acknowledgement of a write until it showed there",
+    caption: "From the acknowledgement of a write until it appeared at the member",
     heads: ["replication to", "accepted:", "persisted:", "replicated:", "p50:", "p99:", "p99.9:", "max:"],
     rows:
       found.events === 0

@@ -85,7 +85,7 @@ export function replicationOf(
 export const spreadToAll = (writes: readonly FollowedWrite[]): Spread =>
   spreadOf(writes.map(({ times }) => lastOf(times, times.length)));
 
-/** When the `count`-th member had it; NaN when that depends on a member of which nobody knows. */
+/** When the `count`-th member had it; NaN when that depends on a member whose state is unknown. */
 function lastOf(row: readonly number[], count: number): number {
   const known = row.filter((time) => !Number.isNaN(time)).sort((a, b) => a - b);
   const atWorst = known[count - 1] ?? Number.POSITIVE_INFINITY;
@@ -173,7 +173,7 @@ export function nodesOf({ members }: Replication, writes: Writes | null): NonNul
  * Metrics of replication; a percentile over the deadline is infinite.
  *
  * @param writes With them also `writes.persisted_ratio`, in which a write that was not acknowledged counts as not there.
- * @param atBest Take what may have been missed for seen, instead of for not seen.
+ * @param atBest Counts writes with an unknown state as seen.
  */
 export function replicationMetrics(found: Replication, writes: Writes | null, atBest = false): Record<string, number> {
   const { all, majority, members } = found;

@@ -20,7 +20,7 @@ export const fixes = {
   report: "The driver lost events: report it with the run folder, and do not use this run.",
   more: "Measure longer, write more, or judge a lower percentile.",
   relieve: "Use nodes with more free CPU, or spread the load over more workers (workload.workers).",
-  returned: "See what the member logged after its return; a longer deadline shows whether it is only late.",
+  returned: "Read the member's log after its restart; a longer deadline shows whether it is only slow.",
 } as const;
 
 /** Reports of a feed may wait this long, at the 99th percentile, in the feed and in the driver. */
@@ -56,12 +56,12 @@ function checkFollowed(worker: WorkerData, { experiment, observations }: Run, fo
   eachOperation([worker], count, names);
   const followed = observations[index]?.followed ?? 0;
   if (followed !== acknowledged || followed !== result.replication?.events) {
-    const text = `worker ${index} followed ${formatCount(followed)} writes, but ${formatCount(acknowledged)} were acknowledged.`;
+    const text = `worker ${index} tracked ${formatCount(followed)} writes, but ${formatCount(acknowledged)} were acknowledged.`;
     found.failure(text, fixes.report);
   }
 }
 
-/** Finds objectives that are missed only if what may have been missed really was. */
+/** Finds objectives whose result depends on writes with an unknown state. */
 function checkDecided(
   judged: readonly Objective[],
   replication: Replication,
@@ -93,7 +93,7 @@ function checkEnough(judged: readonly Objective[], { all }: Replication, system:
     const needed = subject !== "replication" || percentile === undefined ? 0 : operationsNeeded(percentile);
     if (all.events < needed) {
       found.failure(
-        `${metric} is judged on ${plural(all.events, "write")}; it takes ${formatCount(needed)}.`,
+        `${metric} is judged on ${plural(all.events, "write")}; it needs ${formatCount(needed)}.`,
         fixes.more,
       );
     }
@@ -118,7 +118,7 @@ function checkOwnLag(
     return value !== undefined && max !== undefined && value > max && lagMs > thresholds.maxOwnShare * value;
   });
   const text = `reports waited ${formatMs(lagMs)} (p99) in the feed or the driver`;
-  if (spoilt.length === 0) found.warning(`${text}, which times to replicate contain.`, fixes.relieve);
+  if (spoilt.length === 0) found.warning(`${text}, which is included in the replication times.`, fixes.relieve);
   for (const { metric } of spoilt) {
     found.failure(`the objective on ${metric} is missed, but ${text}.`, fixes.relieve);
   }
@@ -133,8 +133,8 @@ interface Absence {
 }
 
 /**
- * Members that a fault took away and at which writes did not show in time. The share of writes that did is right as it
- * is; this says why it is what it is, so that nobody takes it for slow replication.
+ * Warns about members that a fault took down and that did not receive writes in time. The replicated share is correct as
+ * measured; the warning explains it, so that users do not mistake it for slow replication.
  */
 function checkReturned(run: Run, { deadlineMs, members, writes }: Replication, found: Findings): void {
   const { catchUp } = systemOf(run.experiment.network);
@@ -144,7 +144,7 @@ function checkReturned(run: Run, { deadlineMs, members, writes }: Replication, f
     if (absences.length === 0 || missed.length === 0) continue;
     const meanwhile = missed.filter(({ atMs }) => absences.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs));
     const away = absences.map((absence) => absenceText(absence, run)).join(", and ");
-    const text = `${plural(missed.length, "write")} of ${events} did not show at ${endpoint.pod} within ${formatMs(deadlineMs)}. It was ${away}; ${meanwhile.length} of them were acknowledged meanwhile.`;
+    const text = `${plural(missed.length, "write")} of ${events} did not appear at ${endpoint.pod} within ${formatMs(deadlineMs)}. It was ${away}; ${meanwhile.length} of them were acknowledged during that time.`;
     found.warning([text, catchUp?.text ?? []].flat().join(" "), catchUp?.fix ?? fixes.returned);
   }
 }

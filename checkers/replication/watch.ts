@@ -114,7 +114,7 @@ export class ReplicationWatch {
     }
   }
 
-  /** Ends observation; what is known then is the result. */
+  /** Ends observation; the state at that time is the result. */
   async stop(): Promise<ReplicationResult> {
     this.#endUs = this.#clock.nowUs();
     this.#ended.abort();

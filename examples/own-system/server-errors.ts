@@ -1,10 +1,10 @@
 import { defineChecker } from "orrery/checker";
 
-/** A member may be down or slow during a fault, but it must never answer with status 500. */
+/** A member may be down or slow during a fault, but it must not fail a request with a 5xx status. */
 export default defineChecker<{ member: number; atMs: number }[]>({
   name: "server-errors",
   title: "Server errors",
-  metrics: { server_errors: { kind: "count", text: "answers with status 500" } },
+  metrics: { server_errors: { kind: "count", text: "operations that failed with a 5xx status" } },
   violations: {
     "server-error": { description: "A member reported an internal error.", metric: "server_errors", max: 0 },
   },
@@ -12,7 +12,7 @@ export default defineChecker<{ member: number; atMs: number }[]>({
     const observations: { member: number; atMs: number }[] = [];
     return {
       completed({ outcome, completedUs }) {
-        if (outcome.code === "http_500") observations.push({ member: outcome.endpoint, atMs: completedUs / 1000 });
+        if (outcome.code?.startsWith("http_5")) observations.push({ member: outcome.endpoint, atMs: completedUs / 1000 });
       },
       finish: () => ({ observations }),
     };
@@ -23,7 +23,7 @@ export default defineChecker<{ member: number; atMs: number }[]>({
       metrics: { server_errors: errors.length },
       violations: errors.slice(0, 10).map(({ member, atMs }) => ({
         kind: "server-error",
-        text: `member ${member} answered with status 500`,
+        text: `member ${member} answered with a 5xx status`,
         atMs: atMs - measureFromMs,
       })),
       coverage: "Every answer was checked.",

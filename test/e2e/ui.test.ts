@@ -53,7 +53,7 @@ async function watchedRun(running: Browser): Promise<RunOutcome> {
     const run = parseRun(await command);
     await page.locator(`h1:has-text("${run.summary.verdict}")`).waitFor();
     await page.getByText("Open the report").click();
-    await page.locator("h2:has-text('Can this run be believed?')").waitFor();
+    await page.locator("h2:has-text('Is this run valid?')").waitFor();
     expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
     return run;
   } finally {

@@ -113,7 +113,7 @@ test.each([
   async (verdict, errors) => {
     const member = createServer(async (request, answer) => {
       const body = await textOf(request);
-      answer.writeHead(errors > 0 && body === "word 100" ? 500 : 200).end(body);
+      answer.writeHead(errors > 0 && body === "word 100" ? 502 : 200).end(body);
     });
     await new Promise<void>((listening) => member.listen(0, "127.0.0.1", listening));
     onTestFinished(() => void member.closeAllConnections());
@@ -152,7 +152,7 @@ test.each([
     expect(report.stderr).not.toMatch(/error:/i);
     const summary = summarySchema.parse(JSON.parse(await readFile(join(folder, "summary.json"), "utf8")));
     expect(summary).toMatchObject({ system: "echo", verdict, metrics: { words: 250 - errors, server_errors: errors } });
-    expect(await readFile(join(folder, "report.html"), "utf8")).toContain("metrics that only this system has");
+    expect(await readFile(join(folder, "report.html"), "utf8")).toContain("system-specific metrics");
   },
   120_000,
 );

@@ -36,7 +36,9 @@ test("members that changed are told like a fault, with the gap they made", async
   const { summary } = await changedRun(3_000);
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 3_000 } }] });
   expect(summary.metrics.gap).toBe(summary.faults[0]?.meanwhile?.gap_ms);
-  expect(conclusion(summary)).toContain("the members were made 5 after 4 s; the network went on without a pause");
+  expect(conclusion(summary)).toContain(
+    "the network was scaled to 5 members after 4 s; the network kept serving without interruption",
+  );
   expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/reconfigure to 5 members kv-3, kv-4 +proved/);
 });
 

@@ -45,7 +45,7 @@ const late = {
 
 test("a network that went through a fault is told with its figures", () => {
   expect(conclusion(summary)).toBe(
-    "the leader was killed after 4 s; the network elected another and answered again after 955 ms; of 305 acknowledged writes, 305 were read back and none was lost; a loss of 0.4 % or more would have shown.",
+    "the leader was killed after 4 s; the network elected a new leader and answered again after 955 ms; of 305 acknowledged writes, 305 were read back and none was lost; enough to detect a loss of 0.4 % or more.",
   );
 });
 
@@ -54,11 +54,13 @@ describe("a fault", () => {
   const calm = { ...fault.failover, state: "none" } as const;
 
   test("that nobody noticed", () => {
-    expect(told({ failover: calm, leaderAfter: null })).toContain("after 4 s; the network went on without a pause;");
+    expect(told({ failover: calm, leaderAfter: null })).toContain(
+      "after 4 s; the network kept serving without interruption;",
+    );
   });
   test("that slowed writes without stopping them is not described as an outage", () => {
     const meanwhile = fault.meanwhile && { ...fault.meanwhile, gap_ms: 60 };
-    expect(told({ meanwhile })).toContain("and served as before after 955 ms (longest gap: 60 ms);");
+    expect(told({ meanwhile })).toContain("and returned to normal after 955 ms (longest gap: 60 ms);");
   });
   test("of several members, and of one by its ordinal", () => {
     const target = { role: "follower", count: 2 };
@@ -80,7 +82,7 @@ describe("a failure", () => {
   const failed: Summary = { ...summary, verdict: "fail", objectives: [late] };
 
   test("names what was missed and clears the machine", () => {
-    expect(conclusion(failed)).toMatch(/^.* gap was 9 ms \(wanted: at most 5 ms\)\. The machine was not the reason/);
+    expect(conclusion(failed)).toMatch(/^.* gap was 9 ms \(wanted: at most 5 ms\)\. The machine was not the cause/);
   });
   test("by a lost write is the network's, however busy the machine was", () => {
     expect(conclusion({ ...failed, checkers, objectives: [missed], warnings: [busy] })).toMatch(
@@ -97,7 +99,7 @@ describe("a failure", () => {
   });
   test("on a busy machine names the machine", () => {
     expect(conclusion({ ...failed, warnings: [busy] })).toContain(
-      "The machine may be the reason: worker 0 was held up 2 s. Run it again",
+      "The machine may be the cause: worker 0 was held up 2 s. Run it again",
     );
   });
 });

@@ -50,7 +50,7 @@ test("the worst value of any series in the measure phase is judged", async () =>
 
 test("the report draws them, with the faults", async () => {
   const report = renderReport(await judged({ max: 1 }, [[0, 0.5, 0]]));
-  expect(report).toContain("What the members say");
+  expect(report).toContain("Application metrics and logs");
   expect(report).toContain(`<h3>${elections}</h3>`);
 });
 

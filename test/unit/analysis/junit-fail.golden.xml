@@ -23,7 +23,7 @@
 <testcase name="log-lines: Were the members&#39; lines kept that objectives count?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
 <testcase name="hidden-restarts: Could a program crash without its container ending?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
 <testcase name="too-few-operations: Were there enough operations for what is judged?" classname="kv validity" time="0"><system-out>1,000 operations were measured, enough for every percentile judged.</system-out></testcase>
-<testcase name="durability-unread: Were enough acknowledged writes read back to show a loss?" classname="kv validity" time="0"><system-out>Of 322 acknowledged writes, 322 were read back; a loss of 0.4 % or more would have shown.</system-out></testcase>
+<testcase name="durability-unread: Were enough acknowledged writes read back to show a loss?" classname="kv validity" time="0"><system-out>Of 322 acknowledged writes, 322 were read back; enough to detect a loss of 0.4 % or more.</system-out></testcase>
 <testcase name="history-unchecked: Could Orrery check, for every key, that the reads fit the writes?" classname="kv validity" time="0"><system-out>878 operations on 878 keys were put in order.</system-out></testcase>
 <testcase name="failover-unclear: Could an outage be told from noise?" classname="kv validity" time="0"><system-out>Writes slower than 100 ms stand out.</system-out></testcase>
 <testcase name="replication: Was every acknowledged write followed to every member?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>

@@ -12,7 +12,7 @@ const all = { at: "5s", for: "10s" };
 const leader = { isolate: { role: "leader" } };
 /** A fault of each kind, and what a finding says where it was asked for and not done. */
 const faults = [
-  [{ ...all, kind: "partition", links: leader }, /to be cut, but \d+ of \d+ probes came through; 3 more of 4 links/],
+  [{ ...all, kind: "partition", links: leader }, /should have been cut, but \d+ of \d+ probes came through; 3 more of 4 links/],
   [{ ...all, kind: "delay", delay: "50ms" }, /a delay of .* off the 50 ms asked for/],
   [{ ...all, kind: "delay", delay: "50ms", jitter: "10ms" }, /a jitter of .* off the ±10 ms asked for/],
   [{ ...all, kind: "delay", delay: "50ms", jitter: "10ms", inOrder: true }, /a jitter of .* asked for/],
@@ -112,8 +112,8 @@ const during = { ...agentLog, atMs: agentLog.atMs + 12_000 };
 
 describe("links of which nothing was asked", () => {
   test.each([
-    ["lost packets", { loss: 0.3 }, /kv-2 to kv-1 had a loss of .* was to be left alone/],
-    ["were late", { delayMs: 30 }, /kv-2 to kv-1 had a delay of (30|29.9).* ms, and was to be left alone/],
+    ["lost packets", { loss: 0.3 }, /kv-2 to kv-1 had a loss of .* should have been unchanged/],
+    ["were late", { delayMs: 30 }, /kv-2 to kv-1 had a delay of (30|29.9).* ms, and should have been unchanged/],
     ["had duplicates", { duplicate: 0.2 }, /kv-2 to kv-1 had a share of duplicates/],
   ])("%s", (_, stray, finding) => {
     const actual: SimulatedLinks["actual"] = (asked, { from, to }, atMs) =>
@@ -137,9 +137,9 @@ describe("what nobody can tell", () => {
     [
       "a loss of 1 % in a second",
       { at: "5s", for: "1s", kind: "loss", share: 0.01 },
-      /300 probes cannot tell a loss of 1 %/,
+      /300 probes cannot distinguish a loss of 1 %/,
     ],
-    ["a delay of 1 ms", { ...all, kind: "delay", delay: "1ms" }, /cannot tell a delay of 1 ms from none/],
+    ["a delay of 1 ms", { ...all, kind: "delay", delay: "1ms" }, /cannot distinguish a delay of 1 ms from none/],
   ])("%s is remarked on", (_, fault, finding) => {
     expect(judged({ faults: [fault] })).toEqual([expect.stringMatching(finding)]);
   });
@@ -213,7 +213,7 @@ describe("a member that is killed while its links are delayed", () => {
 
   test("is not believed when the replacement served without the delay for a while, or to the end", () => {
     const finding = (time: string) =>
-      `failure: fault 1 (delay): the pod that took the place of kv-1 served for ${time} without it.`;
+      `failure: fault 1 (delay): the pod that replaced kv-1 served for ${time} without it.`;
     expect(judgedAfter(2_000)).toEqual([finding("2 s")]);
     expect(judgedAfter(during.toAtMs - readyAtMs)).toEqual([finding("4 s")]);
   });
@@ -224,7 +224,7 @@ describe("agents", () => {
     ["that could not keep up", { agents: [{ node: "a", cpuMs: 1, overrun: 3 }] }, /failure of the machine: 3 packets/],
     ["that were lost while links were changed", { problems: [during] }, /failure: .*the agent of node-1 was lost/],
     ["that were not there before anything was asked of them", { problems: [agentLog] }, undefined],
-    ["that did not say they let go", { undisturbed: false }, /warning: nobody saw all links as they were/],
+    ["that did not say they let go", { undisturbed: false }, /warning: not all links were confirmed to be restored/],
     ["that measured nothing", { periods: [] }, /failure: fault 1 \(partition\): nobody measured/],
   ])("%s", (_, change, finding) => {
     const findings = withNetwork({ faults: [cutOne] }, () => change);
@@ -243,7 +243,7 @@ test("a profile of which nobody knows at the start of the measure phase is not b
   const findings = withNetwork({ profile: "two-regions", faults: [cutOne] }, ({ periods }) => ({
     periods: periods.filter(({ faults }) => faults.length > 0),
   }));
-  expect(findings.join()).toMatch(/failure: nobody saw the profile two-regions on the links when the measure phase/);
+  expect(findings.join()).toMatch(/failure: the profile two-regions was not confirmed on the links when the measure phase/);
 });
 
 test("tails of a binomial distribution are exact", () => {

@@ -107,7 +107,7 @@ test("a member that answered during the load and tells nothing after it is warne
     return summary.warnings.flatMap(({ check, text }) => (check === "durability-unread" ? text : []));
   };
   expect(await warned(0)).toEqual([
-    expect.stringMatching(/^member 2 answered during the load and no longer after it/i),
+    expect.stringMatching(/^member 2 answered during the load but not after it/i),
   ]);
   expect(await warned(100)).toEqual([]);
 });

@@ -35,7 +35,7 @@ describe("metrics that only one system has", () => {
     ];
     expect(await objective("anchored_ratio", { min: 0.4 }, parts)).toMatchObject({ value: 0.4, met: true });
     const none = await objective("anchored_ratio", { min: 0.4 }, [{ part: 0, of: 0 }, undefined]);
-    expect(none).toMatchObject({ value: null, met: false, reason: "there was nothing to measure it on" });
+    expect(none).toMatchObject({ value: null, met: false, reason: "there was no data to measure" });
   });
 
   test("are that of the slowest member, by what all workers counted there", async () => {

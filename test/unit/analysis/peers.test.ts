@@ -43,7 +43,7 @@ test("runs without such tables have no such section; a damaged one is said to be
     await writePeerTables(folder, peers);
     await writeFile(join(folder, "workers/0/link_use.parquet"), "nonsense");
   });
-  expect(damaged).toContain("is not whole");
+  expect(damaged).toContain("is damaged");
 });
 
 test("a table that can be read, but is not the one that was collected, is not shown", async () => {
@@ -52,5 +52,5 @@ test("a table that can be read, but is not the one that was collected, is not sh
     const collected = { path: "workers/0/link_use.parquet", sha256: "0".repeat(64) };
     await writeFile(join(folder, checksumFile), checksumText([collected]));
   });
-  expect(changed).toContain("is not whole");
+  expect(changed).toContain("is damaged");
 });

@@ -127,7 +127,7 @@ describe("time to replicate", () => {
     expect(summary.valid).toBe(true);
     const told = summary.warnings.filter(({ check }) => check === "replication").map(({ text }) => text);
     expect(told).toEqual([
-      `${missed} writes of ${events} did not show at kv-0 within 1 s. It was killed 4 s into the measure phase, ready again 3.2 s later; ${missed} of them were acknowledged meanwhile.`,
+      `${missed} writes of ${events} did not appear at kv-0 within 1 s. It was killed 4 s into the measure phase, ready again 3.2 s later; ${missed} of them were acknowledged during that time.`,
     ]);
   });
 

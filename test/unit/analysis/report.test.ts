@@ -91,7 +91,7 @@ describe("the report", () => {
     expect(map).toContain('stroke="var(--bad)"');
     expect(map.match(/<title>kv-\d: \d+ operations answered/g)).toHaveLength(3);
     const calm = renderReport(await analysed({ killAtMs: null }));
-    expect(calm).toContain("Nobody was seen to lead. None was harmed.");
+    expect(calm).toContain("No leader was observed. No member was hit by a fault.");
     expect(calm).not.toContain("hit, until back");
   });
 
@@ -150,7 +150,7 @@ describe("the report", () => {
   test("says the verdict first, and why", async () => {
     const pass = renderReport(await analysed(outage));
     expect(pass).toMatch(
-      /<header class="verdict pass">[\s\S]*?<\/span> Pass<\/h1>\s*<p class="lead">The leader was killed after 4 s; the network elected another and answered again after/,
+      /<header class="verdict pass">[\s\S]*?<\/span> Pass<\/h1>\s*<p class="lead">The leader was killed after 4 s; the network elected a new leader and answered again after/,
     );
     const fail = renderReport(await analysed({ objectives: [{ metric: "get.latency.p50", max: "2ms" }] }));
     expect(fail).toMatch(
@@ -172,7 +172,7 @@ describe("the report", () => {
       expect(drawing).toMatch(/stroke="var\(--good\)"[^>]*dasharray/);
       expect(drawing).toMatch(/<desc[^>]*>[^<]*1 fault acted, at 4\.0 s\./);
     }
-    expect(report).toContain("writes served as before");
+    expect(report).toContain("writes back to normal");
     const without = renderReport(await analysed({ killAtMs: null }));
     expect(without).not.toContain("fault 1");
     expect(without).not.toContain('fill="var(--failover)"');
@@ -291,7 +291,7 @@ describe("the report", () => {
     await writeFile(join(folder, "traces.json"), JSON.stringify(tracesOf({ get: [1, 5, 9] }, startAtMs + 3_000)));
     expect(await page()).toContain("get, the slowest: 9 ms");
     await writeFile(join(folder, "traces.json"), "{");
-    expect(await page()).toContain("traces.json is not whole");
+    expect(await page()).toContain("traces.json is damaged");
   });
 
   test("shows the pictures in the run's folder", async () => {

@@ -108,7 +108,7 @@ test.each([
 });
 
 test.each([
-  ["some keys could not be read back", { keysUnread: 40 }, /why members did not answer/],
+  ["some keys could not be read back", { keysUnread: 40 }, /why they did not return/],
   ["no key could be read back", { keysUnread: 500, keysChecked: 0 }, /lengthen workload\.phases\.cooldown/],
 ])("the advice helps where %s", async (_, change, advice) => {
   const { summary } = await analysed({ editWorker: durability(change) });

@@ -47,14 +47,14 @@ describe("an objective", () => {
       { metric: "get.latency.p99", kind: "duration", max: 50 },
       undefined,
       false,
-      "the results are not whole",
+      "the results are incomplete",
     ],
     [
       "no number",
       { metric: "get.latency.p99", kind: "duration", max: 50 },
       Number.NaN,
       false,
-      "the value is no number",
+      "the value is not a number",
     ],
   ];
   test.each(cases)("%s", (_, objective, value, met, why) => {

@@ -47,7 +47,7 @@ test("nothing found says what was tried, and what that rules out", async () => {
   expect(studyOutcome(nothing)).toBe("pass");
   for (const text of [studyText(nothing), renderStudyMarkdown(nothing), plain(renderStudy(nothing))]) {
     expect(text).toContain("Nothing broke it: 100 faults in 100 runs.");
-    expect(text).toContain("breaks it in over 3 % of cases");
+    expect(text).toContain("failure in over 3 % of cases");
   }
 });
 

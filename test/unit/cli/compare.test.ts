@@ -101,7 +101,7 @@ describe("orrery compare", () => {
     const outcome = await compare(before[0] ?? "", slow[0] ?? "", ...metrics);
     expect(outcome.code, outcome.remarks).toBe(5);
     expect(outcome.text).toMatch(/^INCONCLUSIVE/);
-    expect(outcome.text).toMatch(/About \d+ more runs a side would probably settle it/);
+    expect(outcome.text).toMatch(/About \d+ more runs per side would probably settle it/);
   });
 
   test("refuses invalid runs with exit code 2, unless they are to be left out", async () => {
@@ -117,7 +117,11 @@ describe("orrery compare", () => {
   test.each<[string, string[], RegExp]>([
     ["a run that is not there", ["20260101-000000", same[0] ?? ""], /there is no such run/],
     ["one argument", [same[0] ?? ""], /expected two arguments, baseline and candidate, but got 1/],
-    ["runs of another shape", [before[0] ?? "", wider], /workload\.workers: the runs differ in it: 2 in .*, 3 in/],
+    [
+      "runs of another shape",
+      [before[0] ?? "", wider],
+      /workload\.workers: the runs differ in this setting: 2 in .*, 3 in/,
+    ],
     [
       "a threshold without unit",
       [before[0] ?? "", same[0] ?? "", "--threshold", "get.rate=5"],
@@ -154,7 +158,7 @@ describe("orrery baseline", () => {
     expect((await set("other", before[0] ?? "", wider)).code).toBe(3);
     const named = await set("2026", before[0] ?? "");
     expect(named.code).toBe(3);
-    expect(named.remarks).toMatch(/this is no name for a baseline/);
+    expect(named.remarks).toMatch(/this is not a valid baseline name/);
     expect((await baseline("ls")).text).toMatch(/no baselines yet/);
   });
 });

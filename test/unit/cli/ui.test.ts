@@ -108,7 +108,7 @@ test("runs beside each other have a verdict in words and curves", async () => {
   const { text } = await ask(`${page.links.compare}?run=kv/20260116-120000&run=kv/20260115-120000`);
   expect(text).toMatch(/<h1>(Inconclusive|Pass)<\/h1>/);
   expect(text).toContain("Baseline  1 run: kv/20260115-120000");
-  expect(text).toContain("Operations answered well per second");
+  expect(text).toContain("Successful operations per second");
   expect((await ask(`${page.links.compare}?run=kv/20260116-120000`)).text).toContain("Select at least two");
 });
 

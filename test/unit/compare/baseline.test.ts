@@ -45,6 +45,6 @@ describe("a baseline", () => {
       await writeFile(file, broken);
       await expect(readBaseline(folder, "main")).rejects.toThrow(InputError);
     }
-    await expect(readBaseline(folder, "../main")).rejects.toThrow(/no name for a baseline/);
+    await expect(readBaseline(folder, "../main")).rejects.toThrow(/not a valid baseline name/);
   });
 });

@@ -230,7 +230,9 @@ describe("what cannot be compared is refused, by name", () => {
       conditions: { ...run.conditions, "network.replicas": "5" },
     }));
     const message = refusal(() => compareRuns(side(good), side(other)));
-    expect(message).toMatch(/network\.replicas: the runs differ in it: 3 in a0 and 2 more, 5 in b0 and 2 more/);
+    expect(message).toMatch(
+      /network\.replicas: the runs differ in this setting: 3 in a0 and 2 more, 5 in b0 and 2 more/,
+    );
     const allowed = compareRuns(side(good), side(other), { allow: ["network.*"] });
     expect(allowed.warnings.map(({ check }) => check)).toEqual(["conditions-differ"]);
   });
@@ -243,7 +245,7 @@ describe("what cannot be compared is refused, by name", () => {
     const message = refusal(() =>
       compareRuns(side(good), side(runsOf(p99, [1], "b")), { metrics: ["get.latency.p98"] }),
     );
-    expect(message).toMatch(/no run has a value of such a metric\. There are get\.latency\.p99\./);
+    expect(message).toMatch(/no run has a value for this metric\. There are get\.latency\.p99\./);
   });
 
   test("a threshold in a unit the metric does not have", () => {

@@ -57,7 +57,7 @@ describe("comparing runs in which most operations fail", () => {
     );
     expect(comparison.outcome).toBe("regression");
     expect(renderComparison(comparison, { color: false, width: 200 })).toMatch(
-      /REGRESSION {2}most operations failed.*In b0 most of put failed, and no objective asks for that\./s,
+      /REGRESSION {2}most operations failed.*In b0 most of put failed, and no objective allows that\./s,
     );
   });
 

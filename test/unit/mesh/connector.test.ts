@@ -181,7 +181,7 @@ test("a peer that still lacks writes has not caught up; one that says nothing, o
   });
   mesh.reports.set(2, { restarted: true });
   expect((await measure(fromMs))?.delivered_ratio).toEqual({
-    problem: expect.stringMatching(/^mesh-2 was started again/),
+    problem: expect.stringMatching(/^mesh-2 restarted unexpectedly/),
   });
 });
 

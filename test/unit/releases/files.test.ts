@@ -15,7 +15,7 @@ const corrections: readonly (readonly [rule: RegExp, before: string])[] = [
   [/^\d+ members cannot be hit: at most 1 can be a leader/, "the fault was not applied, so the run was invalid"],
   [/^\d+ accounts are too few for \d+ workers/, "drivers took each other's transaction numbers"],
   [/^it needs [\d,]+ operations/, "the run was invalid, for it had too few"],
-  [/^members of a \w+ network do not tell what reaches them/, "the drivers ended with an error"],
+  [/^members of a \w+ network do not report the writes they receive/, "the drivers ended with an error"],
   [/^contract_call needs a contract, which must be in a block/, "the drivers gave up before the load"],
 ];
 

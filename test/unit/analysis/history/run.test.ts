@@ -51,10 +51,10 @@ describe("a run of a system that promises linearizability", () => {
     const [missed, ...others] = summary.objectives.filter(({ met }) => !met);
     expect(others).toEqual([]);
     expect(missed).toMatchObject({ metric: "linearizable", min: 1 });
-    expect(missed?.reason).toMatch(/^no order explains key w0-7: put A \(.+\), put B \(.+\), get found A \(/);
+    expect(missed?.reason).toMatch(/^key w0-7 is not linearizable: put A \(.+\), put B \(.+\), get found A \(/);
     expect(summary.history?.proof?.operations).toHaveLength(3);
     expect(renderSummary(summary, { color: false, width: 100 }).replaceAll(/\s+/g, " ")).toContain(
-      "no order explains key w0-7: put A (",
+      "key w0-7 is not linearizable: put A (",
     );
   });
 
@@ -94,7 +94,7 @@ describe("a run of a system that promises linearizability", () => {
     const { history, objectives } = (await run(onOneKey(refused, found, ...rest))).summary;
     expect(history).toMatchObject({ violated: 1 });
     expect(objectives.at(-1)?.reason).toMatch(
-      /^no order explains key w0-7: get found A \(.+\), which no write had left there/,
+      /^key w0-7 is not linearizable: get found A \(.+\), a value that no write had stored/,
     );
     expect((await run(onOneKey(found, refused, found, ...rest))).summary.history).toMatchObject({ violated: 0 });
   });
@@ -120,7 +120,7 @@ describe("what was not checked is never counted as good", () => {
       return operations.map((one, index) => (index === put ? { ...one, outcome: "timeout", access: null } : one));
     }, judged);
     expect(failedChecks(analysis)).toEqual(["history-unchecked"]);
-    expect(analysis.summary.objectives[0]?.reason).toContain("nobody knows what 1 of its writes wrote");
+    expect(analysis.summary.objectives[0]?.reason).toContain("the key and value of 1 of its writes are unknown");
   });
 
   test("where the search took too long", async () => {

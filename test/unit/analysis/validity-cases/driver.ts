@@ -87,7 +87,7 @@ export const driverCases: Cases = {
   },
   "driver-busy": {
     warns: [
-      ["the event loop was held up", { editWorker: health({ eventLoopDelayMs: { p50: 2, p99: 25, max: 80 } }) }],
+      ["the event loop was delayed by", { editWorker: health({ eventLoopDelayMs: { p50: 2, p99: 25, max: 80 } }) }],
       [
         "it used up its CPU limit",
         { editWorker: health({ cpu: { usedSeconds: 9.5, throttledSeconds: 0, limitCores: 1 } }) },
