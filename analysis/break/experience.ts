@@ -46,7 +46,7 @@ export class Experience {
     const own = this.runs.filter((tried) => isSame(tried.schedule, schedule));
     const broke = own.filter((tried) => breaks(tried, what)).length;
     const held = own.filter((tried) => !breaks(tried, what) && tellsAll(tried)).length;
-    return { broke, of: broke + held, inconclusive: own.length - broke - held };
+    return { broke, of: broke + held, untold: own.length - broke - held };
   }
 
   /** When everything that a fault did will be undone, as far as earlier ones tell. */
@@ -74,7 +74,7 @@ export interface Counted {
   readonly broke: number;
   readonly of: number;
   /** Runs that say nothing. */
-  readonly inconclusive: number;
+  readonly untold: number;
 }
 
 /** True for schedules with the same faults and the same load. */

@@ -22,14 +22,14 @@ interface Rule {
   readonly runs: number;
   readonly misses: number;
   /** After so many runs that tell nothing, it counts as one that does not; {@link mostUntold} if left out. */
-  readonly inconclusive?: number;
+  readonly untold?: number;
 }
 
 /** Runs that tell how often the shortest schedule breaks the network; also those that a rare finding gets. */
 const countedRuns = 8;
 const rules = {
   /** For the first look at the faults around a finding; too little load for them may tell nothing, again and again. */
-  quick: { runs: 2, misses: 0, inconclusive: 1 },
+  quick: { runs: 2, misses: 0, untold: 1 },
   /** For those of which nobody knows how often they break. */
   likely: { runs: 3, misses: 1 },
   /** For simpler ones than one that broke each time. */
@@ -204,18 +204,18 @@ export class Shortening {
     return broke === of ? rules.always : rules.likely;
   }
 
-  *#breaks(schedule: Schedule, { runs, misses, inconclusive }: Rule): Runs<boolean> {
+  *#breaks(schedule: Schedule, { runs, misses, untold }: Rule): Runs<boolean> {
     for (;;) {
       const { broke, of } = this.#has(schedule);
       if (of - broke > misses) return false;
       if (broke >= runs - misses) return true;
-      if (!(yield* this.#make(schedule, inconclusive))) return false;
+      if (!(yield* this.#make(schedule, untold))) return false;
     }
   }
 
   /** Makes one more run, unless the time is over or the last ones told nothing. */
-  *#make(schedule: Schedule, inconclusive = mostUntold): Runs<boolean> {
-    if (this.#spentAfter(schedule, 1) > this.#untilMs || this.#has(schedule).inconclusive >= inconclusive) return false;
+  *#make(schedule: Schedule, untold = mostUntold): Runs<boolean> {
+    if (this.#spentAfter(schedule, 1) > this.#untilMs || this.#has(schedule).untold >= untold) return false;
     this.#experience.add(schedule, yield schedule);
     const { broke, of } = this.#has(schedule);
     this.#tell(broke > 0 && broke === of ? schedule : (this.#best ?? schedule)); // what is tried is shorter than the best

@@ -7,28 +7,28 @@
 <property name="system" value="kv"/>
 <property name="target" value="local"/>
 </properties>
-<testcase name="results: Are all results there and whole?" classname="kv validity" time="0"><system-out>Every file of 2 workers, the conductor and the plan is there and reads whole.</system-out></testcase>
-<testcase name="workers: Did every worker take part from start to end?" classname="kv validity" time="0"><system-out>2 workers joined in time and delivered.</system-out></testcase>
-<testcase name="members: Was the network left alone?" classname="kv validity" time="0"><system-out>4 pods of the network, which nobody else deleted or replaced.</system-out></testcase>
+<testcase name="results: Are all result files present and intact?" classname="kv validity" time="0"><system-out>Every file of 2 workers, the conductor and the plan is present and intact.</system-out></testcase>
+<testcase name="workers: Did every worker take part from start to end?" classname="kv validity" time="0"><system-out>2 workers joined in time and delivered results.</system-out></testcase>
+<testcase name="members: Was the network free of outside changes?" classname="kv validity" time="0"><system-out>4 pods of the network; none was deleted or replaced from outside the experiment.</system-out></testcase>
 <testcase name="faults: Did every planned fault really happen?" classname="kv validity" time="0"><system-out>1 fault proved applied, at most 2 ms after the planned time.</system-out></testcase>
-<testcase name="links: Did the links behave as asked for, and no others?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
-<testcase name="driver-saturated: Did the driver keep up with the load it was asked for?" classname="kv validity" time="0"><system-out>100 % of 1,000 operations due were sent, 99 % of them within 0.99 ms of their time.</system-out></testcase>
+<testcase name="links: Did the links behave as configured, with no other link affected?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>
+<testcase name="driver-saturated: Did the driver keep up with the configured load?" classname="kv validity" time="0"><system-out>100 % of 1,000 operations due were sent, 99 % of them within 0.99 ms of their due time.</system-out></testcase>
 <testcase name="driver-busy: Was the driver far from its limits?" classname="kv validity" time="0"><system-out>Event loop delay 3.4 ms at p99; CPU used 4.2 s, throttled 100 ms of 10 s.</system-out></testcase>
-<testcase name="machine-starved: Did drivers and network get the CPU they wanted while objectives were missed?" classname="kv validity" time="0"><system-out>CPU was short in 0 % of the measure phase.</system-out></testcase>
-<testcase name="own-metrics: Are the metrics that only this system has as expected?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
-<testcase name="clock: Do the clocks agree?" classname="kv validity" time="0"><system-out>Every worker&#39;s clock is known to 0.3 ms and moved by at most 0.03 ms in the run.</system-out></testcase>
+<testcase name="machine-starved: Did the drivers and the network have enough CPU while objectives were missed?" classname="kv validity" time="0"><system-out>CPU was short in 0 % of the measure phase.</system-out></testcase>
+<testcase name="own-metrics: Are the system-specific metrics as expected?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>
+<testcase name="clock: Do the clocks agree?" classname="kv validity" time="0"><system-out>Every worker&#39;s clock offset is known to within 0.3 ms and drifted by at most 0.03 ms in the run.</system-out></testcase>
 <testcase name="events-disagree: The driver counts operations in three ways. Do they agree?" classname="kv validity" time="0"><system-out>1,200 events agree with the counters and the histograms.</system-out></testcase>
-<testcase name="nothing-judged: Was there something to judge for every objective?" classname="kv validity" time="0"><system-out>There were operations for 2 judged metrics.</system-out></testcase>
-<testcase name="expressions: Did Prometheus have values for the expressions that are judged?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
-<testcase name="log-lines: Were the members&#39; lines kept that objectives count?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
-<testcase name="hidden-restarts: Could a program crash without its container ending?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
-<testcase name="too-few-operations: Were there enough operations for what is judged?" classname="kv validity" time="0"><system-out>1,000 operations were measured, enough for every percentile judged.</system-out></testcase>
-<testcase name="durability-unread: Were enough acknowledged writes read back to show a loss?" classname="kv validity" time="0"><system-out>Of 322 acknowledged writes, 322 were read back; enough to detect a loss of 0.4 % or more.</system-out></testcase>
-<testcase name="history-unchecked: Could Orrery check, for every key, that the reads fit the writes?" classname="kv validity" time="0"><system-out>878 operations on 878 keys were put in order.</system-out></testcase>
-<testcase name="failover-unclear: Could an outage be told from noise?" classname="kv validity" time="0"><system-out>Writes slower than 100 ms stand out.</system-out></testcase>
-<testcase name="replication: Was every acknowledged write followed to every member?" classname="kv validity" time="0"><skipped message="It does not arise in this run."/></testcase>
-<testcase name="warm-up: Was the network warmed up, and settled when measuring began?" classname="kv validity" time="0"><system-out>200 operations were answered in 2 s of warm-up; latency had settled from the first of the 4 s looked at.</system-out></testcase>
-<testcase name="noise-floor: Do the objectives leave room for what varies by chance?" classname="kv validity" time="0"><system-out>By chance alone (95 %): put.latency.p50 ±0.38 ms, put.latency.p90 ±1.14 ms, get.latency.p50 ±0.12 ms, get.latency.p90 ±0.23 ms, get.latency.p95 ±0.44 ms. Idle, drivers were woken up to 1.8 ms late (p99).</system-out></testcase>
+<testcase name="nothing-judged: Did every objective have data to judge?" classname="kv validity" time="0"><system-out>There were operations for 2 judged metrics.</system-out></testcase>
+<testcase name="expressions: Did Prometheus have values for the expressions that are judged?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>
+<testcase name="log-lines: Were the logs complete for the log objectives?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>
+<testcase name="hidden-restarts: Could a program crash without its container exiting?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>
+<testcase name="too-few-operations: Were there enough operations for the objectives?" classname="kv validity" time="0"><system-out>1,000 operations were measured, enough for every percentile judged.</system-out></testcase>
+<testcase name="failover-unclear: Could an outage be distinguished from noise?" classname="kv validity" time="0"><system-out>Writes slower than 100 ms stand out.</system-out></testcase>
+<testcase name="warm-up: Was the network warmed up and steady when the measure phase started?" classname="kv validity" time="0"><system-out>200 operations were answered in 2 s of warm-up; latency was steady from the start of the 4 s examined.</system-out></testcase>
+<testcase name="noise-floor: Do the objectives leave a margin for random variation?" classname="kv validity" time="0"><system-out>Random variation (95 %): put.latency.p50 ±0.38 ms, put.latency.p90 ±1.14 ms, get.latency.p50 ±0.12 ms, get.latency.p90 ±0.23 ms, get.latency.p95 ±0.44 ms. While idle, drivers were woken up to 1.8 ms late (p99).</system-out></testcase>
+<testcase name="durability-unread: Were enough acknowledged writes read back to detect a loss?" classname="kv validity" time="0"><system-out>Of 322 acknowledged writes, 322 were read back; enough to detect a loss of 0.4 % or more.</system-out></testcase>
+<testcase name="history-unchecked: Could the history of every key be checked for linearizability?" classname="kv validity" time="0"><system-out>878 operations on 878 keys were checked.</system-out></testcase>
+<testcase name="replication: Was every acknowledged write tracked to every member?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>
 </testsuite>
 <testsuite name="kv objectives" tests="2" failures="1" errors="0" skipped="0" time="12" timestamp="2026-01-15T12:00:00">
 <properties>

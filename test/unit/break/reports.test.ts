@@ -54,7 +54,7 @@ test("nothing found says what was tried, and what that rules out", async () => {
 test("runs that tell nothing rule nothing out", async () => {
   const { record: untold } = await searched(3, [], false);
   expect(studyOutcome(untold)).toBe("invalid");
-  expect(studyText(untold)).toContain("kill 1 × leader: acted 0 times; ruled out: nothing");
+  expect(studyText(untold)).toContain("kill 1 × leader: injected 0 times; ruled out: nothing");
 });
 
 test("a share is ruled out when it would have shown in 95 of 100 searches", () => {
