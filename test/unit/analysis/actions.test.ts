@@ -95,7 +95,7 @@ test("an upgraded member is replaced by the experiment, and the report has its v
   const { summary } = analysis;
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 2_000 } }] });
   expect(summary.members?.changes).toMatchObject([{ pod: "kv-2", by: "fault" }]);
-  expect(conclusion(summary)).toContain("1 member was given orrery/kv:2 after 4 s");
+  expect(conclusion(summary)).toContain("1 member was switched to orrery/kv:2 after 4 s");
   expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/upgrade to orrery\/kv:2: kv-2 +proved/);
   expect(renderReport(analysis)).toContain("kv-2: orrery/kv:1 from -2 s, orrery/kv:2 from 6 s");
 });

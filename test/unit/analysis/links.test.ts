@@ -225,7 +225,7 @@ describe("agents", () => {
     ["that were lost while links were changed", { problems: [during] }, /failure: .*the agent of node-1 was lost/],
     ["that were not there before anything was asked of them", { problems: [agentLog] }, undefined],
     ["that did not say they let go", { undisturbed: false }, /warning: not all links were confirmed to be restored/],
-    ["that measured nothing", { periods: [] }, /failure: fault 1 \(partition\): nobody measured/],
+    ["that measured nothing", { periods: [] }, /failure: fault 1 \(partition\): the affected links were not measured/],
   ])("%s", (_, change, finding) => {
     const findings = withNetwork({ faults: [cutOne] }, () => change);
     expect(findings).toEqual(finding === undefined ? [] : [expect.stringMatching(finding)]);

@@ -25,7 +25,7 @@ test("a member that ends by itself fails a run that is good otherwise, and the s
   expect(summary.objectives.filter(({ met }) => !met)).toMatchObject([
     {
       ...{ metric: "restarts", max: 0, value: 2, implied: true },
-      reason: expect.stringContaining("kv-1: container kv ended: Error, exit code 3, and 1 other end"),
+      reason: expect.stringContaining("kv-1: container kv ended: Error, exit code 3, and 1 other exit"),
     },
   ]);
   expect(conclusion(summary)).toContain("`kubectl logs kv-1 --previous -n orrery-kv` shows");

@@ -144,6 +144,6 @@ describe("in a comparison", () => {
     expect(worse.metrics.find(({ metric }) => metric === "writes.0.rate")?.finding).toBe("shown");
     const same = compareRuns({ runs: runs("a", 0.97) }, { runs: runs("b", 0.97) }, { resamples: 500 });
     expect(same.outcome).toBe("pass");
-    expect(whyOnlyShown("writes.3.latency.p50", [])).toMatch(/of one member/);
+    expect(whyOnlyShown("writes.3.latency.p50", [])).toMatch(/covers one member/);
   });
 });

@@ -253,8 +253,8 @@ describe("what cannot be compared is refused, by name", () => {
     expect(refusal(() => compareRuns(side(good), side(runsOf(p99, [1], "b")), { thresholds }))).toMatch(
       /written "2%", not "2pp"/,
     );
-    expect(refusal(() => parseThreshold("p99:5"))).toMatch(/no threshold/);
-    expect(refusal(() => parseThreshold("p99=100%"))).toMatch(/no threshold/);
+    expect(refusal(() => parseThreshold("p99:5"))).toMatch(/not a valid threshold/);
+    expect(refusal(() => parseThreshold("p99=100%"))).toMatch(/not a valid threshold/);
   });
 });
 
