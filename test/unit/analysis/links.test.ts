@@ -12,7 +12,10 @@ const all = { at: "5s", for: "10s" };
 const leader = { isolate: { role: "leader" } };
 /** A fault of each kind, and what a finding says where it was asked for and not done. */
 const faults = [
-  [{ ...all, kind: "partition", links: leader }, /should have been cut, but \d+ of \d+ probes came through; 3 more of 4 links/],
+  [
+    { ...all, kind: "partition", links: leader },
+    /should have been cut, but \d+ of \d+ probes came through; 3 more of 4 links/,
+  ],
   [{ ...all, kind: "delay", delay: "50ms" }, /a delay of .* off the 50 ms asked for/],
   [{ ...all, kind: "delay", delay: "50ms", jitter: "10ms" }, /a jitter of .* off the ±10 ms asked for/],
   [{ ...all, kind: "delay", delay: "50ms", jitter: "10ms", inOrder: true }, /a jitter of .* asked for/],
@@ -243,7 +246,9 @@ test("a profile of which nobody knows at the start of the measure phase is not b
   const findings = withNetwork({ profile: "two-regions", faults: [cutOne] }, ({ periods }) => ({
     periods: periods.filter(({ faults }) => faults.length > 0),
   }));
-  expect(findings.join()).toMatch(/failure: the profile two-regions was not confirmed on the links when the measure phase/);
+  expect(findings.join()).toMatch(
+    /failure: the profile two-regions was not confirmed on the links when the measure phase/,
+  );
 });
 
 test("tails of a binomial distribution are exact", () => {

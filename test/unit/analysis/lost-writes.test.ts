@@ -106,8 +106,6 @@ test("a member that answered during the load and tells nothing after it is warne
     expect(summary.verdict).toBe("pass");
     return summary.warnings.flatMap(({ check, text }) => (check === "durability-unread" ? text : []));
   };
-  expect(await warned(0)).toEqual([
-    expect.stringMatching(/^member 2 answered during the load but not after it/i),
-  ]);
+  expect(await warned(0)).toEqual([expect.stringMatching(/^member 2 answered during the load but not after it/i)]);
   expect(await warned(100)).toEqual([]);
 });
