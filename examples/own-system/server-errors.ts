@@ -12,7 +12,8 @@ export default defineChecker<{ member: number; atMs: number }[]>({
     const observations: { member: number; atMs: number }[] = [];
     return {
       completed({ outcome, completedUs }) {
-        if (outcome.code?.startsWith("http_5")) observations.push({ member: outcome.endpoint, atMs: completedUs / 1000 });
+        if (outcome.code?.startsWith("http_5"))
+          observations.push({ member: outcome.endpoint, atMs: completedUs / 1000 });
       },
       finish: () => ({ observations }),
     };
