@@ -29,8 +29,11 @@ export interface CheckedSystem {
 
 const added: BuiltInChecker[] = [];
 
-/** Registers a checker of the user's project. */
-export const addChecker = (checker: BuiltInChecker): void => void added.push(checker);
+/** Registers a checker of the user's project. Returns a function that removes it again. */
+export function addChecker(checker: BuiltInChecker): () => void {
+  added.push(checker);
+  return () => void added.splice(added.indexOf(checker), 1);
+}
 
 export const allCheckers = (): readonly BuiltInChecker[] => [...builtInCheckers, ...added];
 

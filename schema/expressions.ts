@@ -3,7 +3,8 @@ import { z } from "zod";
 import { withRe2Matches } from "./cel-matches.ts";
 import { messageOf } from "./errors.ts";
 import { parseExactJson } from "./exact-numbers.ts";
-import { Sample, yamlText } from "./fixes.ts";
+import { yamlText } from "./fix-text.ts";
+import { Sample } from "./fixes.ts";
 import { plainText } from "./plain-text.ts";
 
 /** Values that an expression or a text may use, by name; numbers are whole ones. */

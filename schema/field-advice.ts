@@ -1,5 +1,6 @@
 import type { z } from "zod";
-import { type Finding, orMore, Sample, upTo, yamlText } from "./fixes.ts";
+import { yamlText } from "./fix-text.ts";
+import { type Finding, orMore, Sample, upTo } from "./fixes.ts";
 import { childOf, isNode, type JsonSchema, nodesAt } from "./json-schema.ts";
 import { takesPlainText } from "./texts-as-written.ts";
 

@@ -1,5 +1,5 @@
 import { experimentSchemas } from "./experiment.ts";
-import { yamlText } from "./fixes.ts";
+import { yamlText } from "./fix-text.ts";
 import { isNode, type JsonSchema, writtenJsonSchema } from "./json-schema.ts";
 import { metricForms } from "./metrics.ts";
 import { systemNames, systems, withDescribed } from "./systems/index.ts";

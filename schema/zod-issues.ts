@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import type { Problem } from "./errors.ts";
 import { fieldAdvice } from "./field-advice.ts";
-import { toProblem } from "./fixes.ts";
+import { toProblem } from "./fix-text.ts";
 import { type JsonSchema, keysAt } from "./json-schema.ts";
 
 export type Path = readonly PropertyKey[];

@@ -2,7 +2,7 @@ import type { ViolationKind } from "../../checkers/checker.ts";
 import { checkersOf, violationKinds } from "../../checkers/index.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { crossFieldProblems } from "../../schema/experiment-problems.ts";
-import { yamlText } from "../../schema/fixes.ts";
+import { yamlText } from "../../schema/fix-text.ts";
 import { parseMetric } from "../../schema/metrics.ts";
 import type { Objective } from "../../schema/objectives.ts";
 import { systemOf } from "../../schema/systems/index.ts";

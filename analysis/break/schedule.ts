@@ -1,5 +1,5 @@
 import type { Experiment } from "../../schema/experiment.ts";
-import { yamlText } from "../../schema/fixes.ts";
+import { yamlText } from "../../schema/fix-text.ts";
 import type { FaultChoice, WrittenFault } from "../../schema/study/fault-choices.ts";
 import type { Settings } from "../../schema/study/record.ts";
 

@@ -1,5 +1,5 @@
 import type { Problem } from "../../schema/errors.ts";
-import { yamlText } from "../../schema/fixes.ts";
+import { yamlText } from "../../schema/fix-text.ts";
 import type { DataChange } from "../../schema/preview.ts";
 import { formatBytes, parseBytes } from "../../schema/units.ts";
 import { dataRecordName, outgrownKey } from "../../schema/upgrades.ts";

@@ -2,7 +2,7 @@ import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems } from "../experiment-problems.ts";
 import { faultTraits, type WrittenFaultKind } from "../faults.ts";
-import { yamlText } from "../fixes.ts";
+import { yamlText } from "../fix-text.ts";
 import { isNode, type JsonSchema, nodesAt, writtenJsonSchema } from "../json-schema.ts";
 import { linkFaultKinds } from "../link-faults.ts";
 import { type AnySystem, systemOf } from "../systems/index.ts";

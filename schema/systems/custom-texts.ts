@@ -1,4 +1,5 @@
-import { type Finding, Sample, yamlText } from "../fixes.ts";
+import { yamlText } from "../fix-text.ts";
+import { type Finding, Sample } from "../fixes.ts";
 import { restartLoopWarnings } from "../restart-loops.ts";
 import { type PodSection, podLanguage } from "./custom-pods.ts";
 

@@ -111,9 +111,10 @@ test.each([
 ])(
   "drivers get its connector and its checker, and a run ends in %s with %d server errors",
   async (verdict, errors) => {
+    let requests = 0;
     const member = createServer(async (request, answer) => {
       const body = await textOf(request);
-      answer.writeHead(errors > 0 && body === "word 100" ? 502 : 200).end(body);
+      answer.writeHead(errors > 0 && body.startsWith("word") && ++requests === 100 ? 502 : 200).end(body);
     });
     await new Promise<void>((listening) => member.listen(0, "127.0.0.1", listening));
     onTestFinished(() => void member.closeAllConnections());

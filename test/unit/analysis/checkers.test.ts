@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { frameOf, objectivesFor } from "../../../analysis/break/frame.ts";
 import { seenIn } from "../../../analysis/break/seen.ts";
 import { renderMarkdown } from "../../../analysis/report/markdown.ts";
@@ -16,14 +16,16 @@ const definition = {
   metrics: { forks: { kind: "count", text: "heights with two blocks" } },
   violations: { fork: { description: "The chain forked.", metric: "forks", max: 0 } },
 } as const;
-addChecker({ name: "forks", ...definition, judge: (run) => judge(run) });
-addChecker({
-  name: "recording",
-  title: "Recording",
-  metrics: {},
-  record: () => ({ finish: () => ({}) }),
-  judge: () => healthy,
-});
+afterAll(addChecker({ name: "forks", ...definition, judge: (run) => judge(run) }));
+afterAll(
+  addChecker({
+    name: "recording",
+    title: "Recording",
+    metrics: {},
+    record: () => ({ finish: () => ({}) }),
+    judge: () => healthy,
+  }),
+);
 
 const healthy: Judgement = { metrics: { forks: 0 }, coverage: "40 heights were compared." };
 const proof = { caption: "The two branches", heads: ["height:", "hashes"], rows: [["17", "aa and <bb>"]] };

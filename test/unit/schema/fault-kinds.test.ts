@@ -35,8 +35,8 @@ test.each([
 });
 
 test("shared code names no fault kind", () => {
-  // A system may have rules for individual kinds.
-  const ofOneSystem = new RegExp(`^(schema/systems|[a-z]+/(${systemNames().join("|")}))/`);
+  // A system, or a checker that only one system uses, may have rules for individual kinds.
+  const ofOneSystem = new RegExp(`^(schema/systems|checkers/delivery|[a-z]+/(${systemNames().join("|")}))/`);
   const files = globSync("{analysis,checkers,cli,components,library,schema,stacks,targets,workloads}/**/*.ts").filter(
     (file) => !ofOneSystem.test(file),
   );

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { toProblem } from "../../../schema/fixes.ts";
+import { toProblem } from "../../../schema/fix-text.ts";
 import { linkProblems } from "../../../schema/link-problems.ts";
 
 test("a role that no member has is refused where there is no other role to propose, too", () => {
