@@ -229,7 +229,7 @@ function remarksOn({ experiment, spec }: RunData, whole: WholeRun | null): Reaso
   if (whole?.halt !== undefined) {
     const { fromMs, forMs } = whole.halt;
     const at = formatMs(Math.max(0, fromMs - whole.measureFromMs));
-    const text = `The network halted for ${formatMs(forMs)}, ${at} into the measure phase: writes waited and none got through.`;
+    const text = `The network halted for ${formatMs(forMs)}, starting ${at} into the measure phase: no write succeeded.`;
     const fix =
       "Faults may have left too few members to make progress, or an election may have taken long. Read the members' logs for that time.";
     add("halt", text, fix);

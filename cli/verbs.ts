@@ -44,7 +44,8 @@ export const verbGroups: Readonly<Record<string, Readonly<Record<string, string>
     "init [options] <experiment...>": "create an experiment's stack and root secret for the pulumi CLI",
     "env [options]": 'print environment variables for the pulumi CLI: eval "$(npx orrery env)"',
     "ci <command>": "preview deployment changes on a pull request",
-    "conformance [options] <system> <url>": "test whether your server implements a system's member protocol",
+    "conformance [options] <system> <url>":
+      "test the operations of a system or an experiment file against a running server",
     "schema [options]": "print the JSON Schema of experiments, including systems from orrery.config.ts",
     "crd [options]": "print CRDs for Keramik's Network and Simulation (validation only, no controller)",
   },

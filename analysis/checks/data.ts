@@ -129,7 +129,7 @@ export const failoverCheck: Check<WholeRun> = (run, found) => {
     const text = `outages under ${formatMs(coarsest)} do not stand out from this run's noise, but the failover objective is at most ${formatMs(strictest)}.`;
     found.failure(text, quieter);
   }
-  return `Writes slower than ${formatMs(coarsest)} stand out.`;
+  return `Normal latency is low enough to detect outages longer than ${formatMs(coarsest)}.`;
 };
 
 /** Mean time between writes that were due in the measure phase; failover is measured by these. */

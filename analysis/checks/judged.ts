@@ -18,7 +18,7 @@ export const judgedCheck: Check<WholeRun> = (run, found) => {
     const why = whyUnjudged(metric, run);
     if (why !== undefined) found.failure(`the objective on ${metric} judged nothing: ${why}.`, fixes.more);
   }
-  return metrics.length === 0 ? null : `There were operations for ${plural(metrics.length, "judged metric")}.`;
+  return metrics.length === 0 ? null : `The run has data for ${plural(metrics.length, "metric")} with objectives.`;
 };
 
 function whyUnjudged(metric: string, run: WholeRun): string | undefined {

@@ -39,7 +39,7 @@ export const machineCheck: Check<WholeRun> = (run, found) => {
   const missed = run.objectives.filter(({ kind }, position) => kind !== "count" && !results[position]?.met);
   const short = seconds.filter((sign) => sign !== null).length / seconds.length;
   for (const objective of missed) checkObjective(run, objective, shortages, found);
-  return `CPU was short in ${formatRatio(short)} of the measure phase${missed.length === 0 ? ", and no objective was missed" : ""}.`;
+  return `The machine lacked CPU for ${formatRatio(short)} of the measure phase${missed.length === 0 ? ", and no objective was missed" : ""}.`;
 };
 
 function shortagesOf({ result }: WorkerData): Shortages {

@@ -25,11 +25,11 @@ export const noiseCheck: Check<WholeRun> = (run, found) => {
     checkIdle(run, objective, worst, found);
   }
   if (found.all.length === 0 && worst > thresholds.eventLoopDelayMs) {
-    const text = `before the load began, a driver was woken up to ${formatMs(worst)} late (p99): the machine was busy.`;
+    const text = `before the load began, a driver's p99 timer delay was ${formatMs(worst)}: the machine was busy.`;
     found.warning(text, quieter, "machine");
   }
   const told = floors.map(([metric, floor]) => `${metric} ±${formatMs(floor)}`).join(", ");
-  const machine = idle.length === 0 ? "" : ` While idle, drivers were woken up to ${formatMs(worst)} late (p99).`;
+  const machine = idle.length === 0 ? "" : ` On idle drivers, the p99 timer delay was ${formatMs(worst)}.`;
   return `${told === "" ? "Too few operations to estimate the run's noise." : `Random variation (95 %): ${told}.`}${machine}`;
 };
 
@@ -51,7 +51,7 @@ function checkNoise({ noise, metrics }: WholeRun, { metric, min, max }: Objectiv
 function checkIdle(run: WholeRun, { metric, max }: Objective, idleMs: number, found: Findings): void {
   const value = latencyMetric(metric, run) === undefined ? undefined : run.metrics[metric];
   if (max !== undefined && value !== undefined && value > max && value <= max + idleMs && idleMs >= max) {
-    const text = `the objective on ${metric} is missed, but before the load began a driver was woken up to ${formatMs(idleMs)} late (p99), over the bound of ${formatMs(max)}: this machine cannot measure lower latencies.`;
+    const text = `the objective on ${metric} is missed, but before the load began a driver's p99 timer delay was ${formatMs(idleMs)}, over the bound of ${formatMs(max)}: this machine cannot measure lower latencies.`;
     found.failure(text, quieter, "machine");
   }
 }

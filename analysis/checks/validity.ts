@@ -142,7 +142,7 @@ function completeness(data: RunData): Judged {
       outcome: damage.length === 0 ? "passed" : "failed",
       text:
         damage.length === 0
-          ? `Every file of ${plural(data.workers.length, "worker")}, the conductor and the plan is present and intact.`
+          ? `The run specification, and the result files of ${plural(data.workers.length, "driver")} and of the conductor that coordinates them, are intact.`
           : damage.map((reason) => reason.text).join(" "),
     },
     reasons: [...damage],

@@ -67,7 +67,7 @@ const runMetricOf = (name: string): RunMetric | undefined =>
 /** The reason why a metric of the whole run has no value; undefined for others. */
 export function whyNoRunValue(name: string, run: WholeRun): string | undefined {
   const value = runMetricOf(name)?.value(run) ?? explained(name, run);
-  if (value === Number.POSITIVE_INFINITY) return "writes were still disturbed when the measure phase ended";
+  if (value === Number.POSITIVE_INFINITY) return "writes were still failing or slow when the measure phase ended";
   return typeof value === "string" ? value : undefined;
 }
 

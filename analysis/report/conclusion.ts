@@ -1,7 +1,7 @@
 import { faultTraits } from "../../schema/faults.ts";
 import type { ObjectiveResult, Summary } from "../../schema/summary.ts";
 import { isCountExceeded } from "../objectives.ts";
-import { formatBounds, formatMetric, formatMs, formatRatio, plural } from "./format.ts";
+import { formatBounds, formatMetric, formatMs, formatRatio, plural, sentence } from "./format.ts";
 
 type Fault = Summary["faults"][number];
 
@@ -12,7 +12,7 @@ type Fault = Summary["faults"][number];
 export function conclusion(summary: Summary): string {
   const sentences = {
     pass: () => [shown(summary)],
-    fail: () => [shown(summary), missed(summary), afterFailure(summary)],
+    fail: () => [`the run failed because ${missed(summary)}`, sentence(shown(summary)), afterFailure(summary)],
     invalid: () => afterInvalid(summary),
   }[summary.verdict]();
   return sentences.join(" ");

@@ -136,7 +136,7 @@ export const gapText = ({ meanwhile }: Summary["faults"][number]): string =>
 export function recoveryText(state: Summary["faults"][number]["failover"]["state"], ms: number | null): string {
   switch (state) {
     case "none":
-      return "none";
+      return "no outage";
     case "recovered":
       return ms === null ? "unknown" : formatMs(ms);
     case "not-recovered":

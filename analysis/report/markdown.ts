@@ -72,7 +72,7 @@ const summaryTable = ({ heads, rows }: SummaryTable): string =>
 function checks({ checks: made, warnings }: Summary): string {
   const asked = made.filter(({ outcome }) => outcome !== "skipped");
   const passed = asked.filter(({ outcome }) => outcome === "passed").length;
-  const head = `${passed} of ${plural(asked.length, "validity check")} passed`;
+  const head = `${passed} of ${plural(asked.length, "applicable validity check")} passed`;
   return [
     `<details><summary>${head}${warnings.length === 0 ? "" : `, ${plural(warnings.length, "remark")}`}</summary>`,
     table(

@@ -42,7 +42,7 @@ export function keyFigures(
     failover !== undefined && {
       name: "longest failover",
       value: failover,
-      format: (ms) => (ms === 0 ? "none" : formatMs(ms)),
+      format: (ms) => (ms === 0 ? "no outage" : formatMs(ms)),
     },
     ...allCheckers()
       .flatMap((checker) => Object.entries(checker.metrics))

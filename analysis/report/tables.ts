@@ -39,7 +39,7 @@ export const objectivesTable = ({ objectives, valid }: Summary): SummaryTable =>
 export const operationsTable = (summary: Summary): SummaryTable => ({
   caption:
     "Operations of the measure phase; latency is measured from the due time, and failed operations rank as the slowest",
-  heads: ["operation", "answered:", "failed:", "offered:", "achieved:", "p50:", "p99:", "p99.9:", "max:"],
+  heads: ["operation", "completed:", "failed:", "offered:", "achieved:", "p50:", "p99:", "p99.9:", "max:"],
   rows: Object.entries(summary.operations).map(([name, { count, errors, offered_rate, achieved_rate }]) => [
     name,
     formatCount(count),

@@ -21,6 +21,9 @@ type Paint = (style: Style, text: string) => string;
 /** Rows of a proof, and failure messages of each operation, that are shown; the report has more. */
 const mostExamples = 3;
 
+const faultLegend =
+  "Failover and times with + count from the start of the fault, recovery from its end. Late writes were much slower than before the fault.";
+
 const verdictStyle: Readonly<Record<Verdict, Style>> = { pass: "green", fail: "red", invalid: "yellow" };
 
 /** A summary as text for a terminal; plain without `color`, the same characters otherwise. Ends with a newline. */
@@ -34,7 +37,9 @@ export function renderSummary(summary: Summary, options: RenderOptions): string 
     lines(summaryTable(objectivesTable(summary), paint), ...objectiveNotes(summary.objectives, wrap)),
     operations(summary, paint, options.width),
     failures(summary, paint, wrap),
-    summaryTable(faultsTable(summary), paint),
+    summary.faults.length === 0
+      ? ""
+      : lines(summaryTable(faultsTable(summary), paint), paint("dim", wrap(faultLegend, 0))),
     ...(summary.checkers ?? []).map((checker) =>
       lines(
         checker.text === undefined ? "" : `${sentence(clean(checker.text))}.`,

@@ -5,7 +5,7 @@ import { deploymentCommand, openSession } from "../terminal/session.ts";
 /** `orrery run <experiment>`: deploy, run, judge. */
 export const command = deploymentCommand()
   .option("-o, --results <folder>", "results folder", "results")
-  .option("--destroy", "destroy the stack after any verdict, unless it was already deployed")
+  .option("--destroy", "destroy the network after the run, whatever the verdict, unless it existed before the run")
   .option("--ui", "watch the run in the web UI")
   .action(async (files: string[], options: RunOnceOptions) => {
     const session = openSession(options);

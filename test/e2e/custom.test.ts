@@ -43,7 +43,7 @@ describe.skipIf(!cluster.available)("networks of one's own", () => {
     test("a service in a script of sixty lines that copies its data too late has lost writes and old values", async () => {
       const { objectives, history } = await run("custom-script.yaml", "fail");
       const missed = objectives.filter(({ met }) => !met).map(({ metric }) => metric);
-      expect(missed.toSorted()).toEqual(["linearizable", "lost_writes"]);
+      expect(missed.toSorted()).toEqual(["linearizable", "lost_writes", "missing_writes"]);
       expect(history?.proof?.operations.length).toBeLessThan(5);
     });
 

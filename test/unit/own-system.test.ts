@@ -126,6 +126,7 @@ test.each([
     stage.kubernetes.create("echo-0", true);
     const { port } = member.address() as AddressInfo;
     const spec = stage.publish({
+      run: verdict,
       ...{ experiment: "echo", system: "echo", operations: { say: 1 }, parameters: {}, checkers: ["server-errors"] },
       arrival: { kind: "open", ratePerSecond: 100, process: "uniform" },
       endpoints: [{ group: "echo", ordinal: 0, pod: "echo-0", url: `http://127.0.0.1:${port}` }],

@@ -82,11 +82,13 @@ describe("a failure", () => {
   const failed: Summary = { ...summary, verdict: "fail", objectives: [late] };
 
   test("names what was missed and clears the machine", () => {
-    expect(conclusion(failed)).toMatch(/^.* gap was 9 ms \(wanted: at most 5 ms\)\. The machine was not the cause/);
+    expect(conclusion(failed)).toMatch(
+      /^the run failed because gap was 9 ms \(wanted: at most 5 ms\)\. .* The machine was not the cause/,
+    );
   });
   test("by a lost write is the network's, however busy the machine was", () => {
     expect(conclusion({ ...failed, checkers, objectives: [missed], warnings: [busy] })).toMatch(
-      /; 3 of 90 writes were lost\. lost_writes was 3 .*\. Writes were lost\. .*busy machine/,
+      /lost_writes was 3 .*; 3 of 90 writes were lost\. Writes were lost\. .*busy machine/,
     );
   });
   test("of a log or PromQL objective does not blame a busy machine", () => {

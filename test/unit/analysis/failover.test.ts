@@ -230,6 +230,6 @@ describe("failover in a run folder", () => {
     expect(summary.metrics.failover).toBeUndefined();
     expect(summary.verdict).toBe("fail");
     expect(summary.objectives[0]).toMatchObject({ met: false, value: null });
-    expect(summary.objectives[0]?.reason).toContain("still disturbed");
+    expect(summary.objectives[0]?.reason).toContain("still failing or slow");
   });
 });

@@ -64,6 +64,6 @@ test("a network that halted is said to have, and can be judged by it", async () 
   expect(summary.metrics.halt).toBeGreaterThanOrEqual(6_000);
   expect(summary.verdict).toBe("fail");
   const remark = summary.warnings.find(({ check }) => check === "halt");
-  expect(remark?.text).toMatch(/halted for 6(\.\d+)? s, 2(\.\d+)? s into the measure phase/);
+  expect(remark?.text).toMatch(/halted for 6(\.\d+)? s, starting 2(\.\d+)? s into the measure phase/);
   expect((await analysed()).summary.metrics.halt).toBe(0);
 });
