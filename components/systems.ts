@@ -70,7 +70,7 @@ function componentOf({ network }: Experiment): NetworkComponent<Experiment> {
  *
  * @throws InputError if the code cannot be sent to the drivers
  */
-export async function connectorOf(
+export async function projectCodeOf(
   experiment: Experiment,
 ): Promise<{ readonly connector?: string; readonly checkers: Record<string, string> }> {
   const packaged = packageOf(experiment.network.system);

@@ -4,7 +4,7 @@ import type { ClusterTarget } from "../components/cluster-target.ts";
 import { ConfigError } from "../components/kubernetes/config-error.ts";
 import type { Deployed } from "../components/kubernetes/deployed.ts";
 import { Simulation } from "../components/simulation.ts";
-import { connectorOf } from "../components/systems.ts";
+import { projectCodeOf } from "../components/systems.ts";
 import { InputError } from "../schema/errors.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import { type RenderedResource, render } from "./render.ts";
@@ -45,14 +45,14 @@ const found = (type: string): Record<string, unknown> =>
  * @throws InputError when the experiment cannot be on this target
  */
 export async function sampleGraph(experiment: Experiment, settings: SampleSettings = {}): Promise<RenderedResource[]> {
-  const connector = await connectorOf(experiment);
+  const projectCode = await projectCodeOf(experiment);
   const graph = render(
     () => {
       new Simulation("simulation", {
         experiment,
         target: sampleTarget(settings.target),
         rootSecret: pulumi.secret(settings.rootSecret ?? sampleSecret),
-        ...connector,
+        ...projectCode,
         ...(settings.run === undefined ? {} : { run: settings.run }),
         ...(settings.deployed === undefined ? {} : { deployed: settings.deployed }),
       });

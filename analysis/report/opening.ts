@@ -42,7 +42,7 @@ export function keyFigures(
     failover !== undefined && {
       name: "longest failover",
       value: failover,
-      format: (ms) => (ms === 0 ? "no outage" : formatMs(ms)),
+      format: formatMs,
     },
     ...allCheckers()
       .flatMap((checker) => Object.entries(checker.metrics))
