@@ -98,7 +98,7 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
     const { child, ended, output } = await deploying(file);
     child.kill("SIGINT");
     expect(await ended, output.stderr).toBe(130);
-    expect(output.stderr).toMatch(/interrupted; `orrery destroy`/);
+    expect(output.stderr).toMatch(/interrupted; `orrery destroy <experiment>`/);
 
     await removeStack(file, env);
     expect(await namespaces()).not.toContain(`orrery-${name}`);
