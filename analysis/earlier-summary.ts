@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { violationKinds } from "../checkers/index.ts";
+import { strictViolationOf } from "../checkers/index.ts";
 import { type Summary, summarySchema } from "../schema/summary.ts";
 
 /** The summary of a run folder, or undefined where there is none that can be read. */
@@ -14,15 +14,11 @@ export async function readSummary(runFolder: string): Promise<Summary | undefine
 
 const isDamaged = ({ reasons }: Summary): boolean => reasons.some(({ check }) => check.startsWith("results-"));
 
-/** A violation of such a metric replaces the written objective. */
-const isStrict = (metric: string): boolean =>
-  [...violationKinds().values()].some((kind) => kind.strict && kind.metric === metric);
-
 /** The objectives that the experiment has, without what became of them. */
 const objectivesOf = ({ objectives }: Summary): string =>
   JSON.stringify(
     objectives
-      .filter(({ implied, metric }) => implied === undefined && !isStrict(metric))
+      .filter(({ implied, metric }) => implied === undefined && strictViolationOf(metric) === undefined) // a strict violation replaces the written objective
       .map(({ metric, min, max }) => [metric, min, max]),
   );
 

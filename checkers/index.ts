@@ -48,3 +48,7 @@ export const addedCheckersOf = (system: MeasuredSystem): readonly BuiltInChecker
 /** Returns the kinds of violations that some checkers can report, by name. */
 export const violationKinds = (checkers = allCheckers()): ReadonlyMap<string, ViolationKind> =>
   new Map(checkers.flatMap(({ violations = {} }) => Object.entries(violations)));
+
+/** Returns the kind of violation on a metric that no objective can allow, if there is one. */
+export const strictViolationOf = (metric: string, checkers = allCheckers()): ViolationKind | undefined =>
+  [...violationKinds(checkers).values()].find((kind) => kind.strict && kind.metric === metric);

@@ -1,5 +1,5 @@
 import type { ViolationKind } from "../../checkers/checker.ts";
-import { checkersOf, violationKinds } from "../../checkers/index.ts";
+import { checkersOf, strictViolationOf, violationKinds } from "../../checkers/index.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { crossFieldProblems } from "../../schema/experiment-problems.ts";
 import { yamlText } from "../../schema/fix-text.ts";
@@ -72,7 +72,8 @@ const listText = (items: readonly WrittenObjective[]): string =>
 
 function objectivesOf(experiment: Experiment): WrittenObjective[] {
   const kinds = [...kindsIn(experiment).values()];
-  const isStrict = (metric: string): boolean => kinds.some((one) => one.strict && one.metric === metric);
+  const isStrict = (metric: string): boolean =>
+    strictViolationOf(metric, checkersOf(systemOf(experiment.network))) !== undefined;
   const own = experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || isStrict(metric));
   // With these objectives, a run is invalid if it could not have detected the violation.
   const usual = kinds.filter(({ strict }) => !strict).map((kind) => objectiveOf(kind, experiment));

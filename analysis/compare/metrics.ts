@@ -1,4 +1,4 @@
-import { allCheckers, violationKinds } from "../../checkers/index.ts";
+import { allCheckers, strictViolationOf } from "../../checkers/index.ts";
 import type { RunRecord } from "../../schema/comparison.ts";
 import { refusal } from "../../schema/errors.ts";
 import { operationsNeeded } from "../../schema/judged-operations.ts";
@@ -104,7 +104,7 @@ export function measuresOf(runs: readonly RunRecord[], thresholds: readonly Thre
     const { better = told, threshold = relative.threshold } = own ?? {};
     const rules = better === undefined ? defaults[kind] : { ...relative, better, threshold };
     const { floor = rules.floor } = definition ?? {};
-    const strict = [...violationKinds().values()].find((one) => one.strict && one.metric === metric);
+    const strict = strictViolationOf(metric);
     const flawless = strict?.min ?? strict?.max;
     const measure = {
       metric,
