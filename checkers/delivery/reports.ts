@@ -219,8 +219,9 @@ export class Reports {
     return this.#faults.flatMap((fault, position) => {
       const endMs = endOfFault(fault);
       if (endMs === null) return [];
+      const liftedMs = Math.min(endMs, (fault.actedAtMs ?? endMs) + (fault.forMs ?? Number.POSITIVE_INFINITY));
       const times = [...this.#reports]
-        .flatMap(([peer, report]) => timeBehind(report, endMs, hits(fault, peer)))
+        .flatMap(([peer, report]) => timeBehind(report, liftedMs, endMs, hits(fault, peer)))
         .toSorted((a, b) => a - b);
       const lastMs = times.at(-1) ?? 0;
       const caughtUp = this.#catchUps().filter(
@@ -242,13 +243,16 @@ const reconnectMs = 2_000;
 const hits = ({ kind, members }: FaultEvidence, peer: number): boolean =>
   kind === "kill" && members.some(({ ordinal }) => ordinal === peer);
 
-/** Time that a peer still lacked writes after the end of a fault; of one that the fault killed, since its new start. */
-function timeBehind({ outages, restarted }: Report, endMs: number, isKilled: boolean): number[] {
+/**
+ * Returns how long a peer still lacked writes after the end of a fault, or after its restart if the fault killed it. The end is
+ * confirmed only after the fault was lifted, and a peer that caught up between these two times needed 0 ms.
+ */
+function timeBehind({ outages, restarted }: Report, liftedMs: number, endMs: number, isKilled: boolean): number[] {
   const [first] = outages;
   if (isKilled) return restarted && first !== undefined ? [first.untilMs - first.fromMs] : [];
   return outages
-    .filter(({ fromMs, untilMs }) => fromMs < endMs && endMs < untilMs)
-    .map(({ untilMs }) => untilMs - endMs);
+    .filter(({ fromMs, untilMs }) => fromMs < endMs && liftedMs < untilMs)
+    .map(({ untilMs }) => Math.max(0, untilMs - endMs));
 }
 
 const bytesOf = (catchUps: Report["catchUps"]): { readonly part: number; readonly of: number } => ({

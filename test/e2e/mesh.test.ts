@@ -154,7 +154,7 @@ describe.skipIf(!cluster.available)("a mesh", () => {
         .map((line) => JSON.parse(line) as CaughtUp)
         .filter(({ from_ms, until_ms }) => from_ms < endMs && until_ms > endMs),
     );
-    const toldMs = Math.max(...told.map(({ until_ms }) => until_ms)) - endMs;
+    const toldMs = Math.max(endMs, ...told.map(({ until_ms }) => until_ms)) - endMs;
     expect(Math.abs(lastMs - toldMs)).toBeLessThanOrEqual(toldMs / 10);
   });
 

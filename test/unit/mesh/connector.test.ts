@@ -170,6 +170,18 @@ test("the time to catch up counts from when a fault was seen to end; a peer that
   ]);
 });
 
+test("a peer that catches up before the end of a fault is confirmed was behind, for 0 ms", async () => {
+  await begin([{ index: 0, kind: "partition", atMs: 10_000, forMs: 5_000 }] as unknown as RunSpec["faults"]);
+  const fromMs = Date.now() + 30_000;
+  for (const [peer, untilMs] of [15_020, 15_100, 14_000].entries())
+    mesh.reports.set(peer, { outages: [{ fromMs: fromMs + 10_100, untilMs: fromMs + untilMs }] });
+  const times = { actedAtMs: fromMs + 10_000, forMs: 5_000, healedAtMs: fromMs + 15_050 };
+  await measure(fromMs, [{ kind: "partition", ...times, links: [], members: [] }]);
+  expect((await connector.tables?.())?.resyncs?.rows).toMatchObject([
+    { peers: 2, p50_ms: 0, last_ms: expect.closeTo(50, 1) },
+  ]);
+});
+
 test("a peer that still lacks writes has not caught up; one that says nothing, or was started again, leaves no ratio", async () => {
   await begin([{ index: 0, kind: "partition", atMs: 10_000, forMs: 5_000 }] as unknown as RunSpec["faults"]);
   const fromMs = Date.now() + 30_000;
