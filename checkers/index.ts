@@ -17,13 +17,17 @@ export interface CheckedSystem {
   readonly linearizable?: true;
   /** The members measure the delivery of each other's writes, and the connector collects their reports. */
   readonly reportsDelivery?: true;
+  /** The members keep a chain of blocks, and the connector's module exports `blocks`. */
+  readonly hasBlocks?: true;
   /**
    * The operations that these metrics judge: writes that are read back, writes that are read back from each member, reads that must
-   * return the latest value, and writes that appear in the members' feeds. An empty list means that the system cannot be measured
+   * return the latest value, writes that appear in the members' feeds, and transactions. An empty list means that the system cannot be measured
    * for the metric. The default is any operation, or any write; for `missing_writes` it is the list of `lost_writes`.
    */
   readonly judged?: Readonly<
-    Partial<Record<"lost_writes" | "missing_writes" | "linearizable" | "replication", readonly string[]>>
+    Partial<
+      Record<"lost_writes" | "missing_writes" | "linearizable" | "replication" | "lost_transactions", readonly string[]>
+    >
   >;
 }
 

@@ -44,6 +44,15 @@ const mixedArithmetic = {
   "/": (a: Numeric, b: Numeric) => Number(a) / Number(b),
 };
 
+/** Parses a decimal integer, or a hex one with 0x. */
+function parseInteger(text: string): bigint {
+  if (/^(-?\d+|0x[\da-f]+)$/i.test(text)) return BigInt(text);
+  throw new Error(`${JSON.stringify(text.slice(0, 40))} is neither a decimal number nor a hex number with 0x`);
+}
+
+/** The CEL types that an expression may return; errors name the first one. */
+export type ResultTypes = readonly ["string" | "bool" | "list", ..."int"[]];
+
 /** The language of users' expressions, CEL, with the variables that are known at one place of the experiment file. */
 export class Language {
   readonly #environment: Environment;
@@ -55,7 +64,9 @@ export class Language {
     this.#environment = withRe2Matches(new Environment())
       .registerFunction("string.base64(): string", (text: string) => Buffer.from(text).toString("base64"))
       .registerFunction("string.unbase64(): string", (text: string) => Buffer.from(text, "base64").toString())
-      .registerFunction("string.json(): dyn", parseExactJson);
+      .registerFunction("string.json(): dyn", parseExactJson)
+      .registerFunction("string.number(): int", parseInteger)
+      .registerFunction("int.hex(): string", (value: bigint) => `0x${value.toString(16)}`);
     for (const [operator, apply] of Object.entries(mixedArithmetic)) {
       this.#environment.registerOperator(`int ${operator} double: dyn`, apply);
       this.#environment.registerOperator(`double ${operator} int: dyn`, apply);
@@ -70,14 +81,15 @@ export class Language {
    *
    * @throws Error with one line that says what is wrong with it
    */
-  compile(text: string, type: "string" | "bool"): (variables: Variables) => unknown {
+  compile(text: string, ...types: ResultTypes): (variables: Variables) => unknown {
     const expression = this.#parse(text);
     const { valid, type: found, error } = expression.check();
     if (!valid) {
       const alone = Object.keys(this.braces.later ?? {}).map((name) => `{${name}}`);
       throw new Error(`${firstLine(error)} (available here: ${[...this.names, ...alone].join(", ")})`);
     }
-    if (found !== type && found !== "dyn") throw new Error(`it returns a ${found}, not a ${type}`);
+    if (![...types, "dyn"].includes(String(found).replace(/<.*/, "")))
+      throw new Error(`it returns a ${found}, not a ${types[0]}`);
     return (variables) => expression(variables);
   }
 
@@ -123,7 +135,7 @@ export function compileTemplate(text: string, language: Language): Template {
     const written = withLater(text.slice(from, to));
     if (!written.startsWith("{")) return written;
     try {
-      const value = language.compile(written.slice(1, -1), "string");
+      const value = language.compile(written.slice(1, -1), "string", "int");
       return (variables: Variables) => String(value(variables));
     } catch (error) {
       const literal = `${text.slice(0, from)}{${text.slice(from, to)}}${text.slice(to)}`;
@@ -205,8 +217,8 @@ function endOfExpression(text: string, from: number): number {
 }
 
 /** A field with an expression; mistakes are found when the file is read. */
-export const expressionField = (language: Language, type: "string" | "bool") =>
-  z.string().superRefine((text, context) => report(context, () => language.compile(text, type)));
+export const expressionField = (language: Language, ...types: ResultTypes) =>
+  z.string().superRefine((text, context) => report(context, () => language.compile(text, ...types)));
 
 /**
  * A field with a text that may have values in braces.

@@ -22,6 +22,8 @@ export type CustomClient = Readonly<Record<string, (request: CustomRequest) => u
 export interface CustomRequest {
   readonly key: string;
   readonly value: string;
+  /** The height of the block, for the function of `chain.block`. */
+  readonly height?: number;
   /** Aborts when nobody waits for the answer any more. */
   readonly signal: AbortSignal;
 }

@@ -7,20 +7,25 @@ import { durationSchema } from "../units.ts";
 export const requestLanguage = new Language({ key: "string", value: "string" });
 /** Variables of an answer: its status, its text, and the same as JSON. */
 export const answerLanguage = new Language({ status: "int", body: "string", json: "dyn" });
+/** Variables of `transaction`: those of the request and those of the answer. */
+export const transactionLanguage = new Language({
+  ...{ key: "string", value: "string" },
+  ...{ status: "int", body: "string", json: "dyn" },
+});
 
-const template = templateField(requestLanguage);
-const path = templateField(requestLanguage, z.string().startsWith("/", { error: 'a path begins with "/"' }));
 const methods = ["get", "put", "post", "delete", "patch"] as const;
 const ways = [...methods, "call"] as const;
 
-/** Fields of a request; exactly one of the methods stands in it. */
-const request = {
+/** Returns the fields of a request whose texts use the variables of a language. A request has exactly one of the methods. */
+export const requestFields = (language: Language, examplePath: string) => ({
   ...(Object.fromEntries(
     methods.map((method) => [
       method,
-      path.optional().meta({ description: `Path for a ${method.toUpperCase()} request.`, examples: ["/kv/{key}"] }),
+      templateField(language, z.string().startsWith("/", { error: 'a path begins with "/"' }))
+        .optional()
+        .meta({ description: `Path for a ${method.toUpperCase()} request.`, examples: [examplePath] }),
     ]),
-  ) as Record<(typeof methods)[number], z.ZodOptional<typeof path>>),
+  ) as Record<(typeof methods)[number], z.ZodOptional<ReturnType<typeof templateField>>>),
   call: z
     .string()
     .regex(/^[A-Za-z_]\w*$/, { error: "a function name consists of letters, digits and _" })
@@ -34,10 +39,12 @@ const request = {
     .optional()
     .meta({ description: "Name of a port in `ports`. Default: the first port.", examples: ["http"] }),
   headers: z
-    .record(z.string().min(1), template)
+    .record(z.string().min(1), templateField(language))
     .default({})
     .meta({ description: "Headers.", examples: [{ "X-Consistency": "strong" }] }),
-  body: template.optional().meta({ description: "Body as plain text.", examples: ["{value}"] }),
+  body: templateField(language)
+    .optional()
+    .meta({ description: "Body as plain text.", examples: ["{value}"] }),
   json: z
     .unknown()
     .transform(withoutBigints)
@@ -48,10 +55,12 @@ const request = {
       exactNumbers: true,
     }),
   form: z
-    .record(z.string().min(1), template)
+    .record(z.string().min(1), templateField(language))
     .optional()
     .meta({ description: "Body as HTML form fields.", examples: [{ value: "{value}" }] }),
-};
+});
+
+const request = requestFields(requestLanguage, "/kv/{key}");
 
 /** Experiments in TypeScript write large integers as bigints, which JSON cannot hold. */
 function withoutBigints(value: unknown): unknown {
@@ -64,7 +73,7 @@ function withoutBigints(value: unknown): unknown {
 type AnyRequest = z.output<z.ZodObject<typeof request>>;
 
 /** Refuses requests without a method or with two, and two bodies. */
-function checkRequest(written: AnyRequest, context: z.RefinementCtx): void {
+export function checkRequest(written: AnyRequest, context: z.RefinementCtx, language = requestLanguage): void {
   const add = (message: string) => context.addIssue({ code: "custom", message });
   const named = ways.filter((way) => written[way] !== undefined);
   if (named.length !== 1) add(`a request has one of ${methods.join(", ")} with a path, or call with a function`);
@@ -72,7 +81,7 @@ function checkRequest(written: AnyRequest, context: z.RefinementCtx): void {
   if (bodies.length > 1) add(`a request has one body, not ${bodies.join(" and ")}`);
   for (const [place, text] of textsIn(written.json)) {
     if (digitsInBraces(text) !== undefined) continue;
-    const { error } = template.safeParse(text);
+    const { error } = templateField(language).safeParse(text);
     for (const { message } of error?.issues ?? [])
       context.addIssue({ code: "custom", path: ["json", ...place], message });
   }
@@ -110,6 +119,13 @@ export const operationSchema = z
           "Time without a response after which the request is also sent to another member. With `never`, a request that may have taken effect is not sent to a second member. Default: 1s, but only while the operation normally takes less than 500ms.",
         examples: ["never", "3s"],
       }),
+    transaction: expressionField(transactionLanguage, "string")
+      .optional()
+      .meta({
+        description:
+          "The operation submits a transaction; this expression, over the request or its response, is how it appears in `chain.block.transactions`. A transaction is sent once.",
+        examples: ["(key + '=' + value).base64()", "json.result"],
+      }),
     writes: z
       .literal(true)
       .optional()
@@ -139,6 +155,8 @@ export const operationSchema = z
     if (effects.length > 1) add(`an operation does one thing, not ${effects.join(" and ")}`);
     if (written.call !== undefined && typeof written.resendAfter === "number")
       add("resendAfter with a duration is for HTTP requests; a call is never resent");
+    if (written.transaction !== undefined && typeof written.resendAfter === "number")
+      add("a transaction is sent once, so it cannot have resendAfter with a duration");
     const needed =
       effects.length === 0 || written.call !== undefined ? [] : written.writes ? ["key", "value"] : ["key"];
     for (const name of needed.filter((one) => !uses(written, one)))
@@ -153,7 +171,7 @@ export const operationSchema = z
   });
 
 /** True for a request that has a variable in one of its texts. */
-const uses = (request: AnyRequest, name: string): boolean =>
+export const uses = (request: AnyRequest, name: string): boolean =>
   new RegExp(`\\{[^}]*\\b${name}\\b`).test(JSON.stringify(request));
 
 /** The question that tells which member leads. */

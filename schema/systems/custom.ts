@@ -4,6 +4,7 @@ import type { Finding } from "../fixes.ts";
 import { networkLinks } from "../link-profiles.ts";
 import { upgradeWith } from "../upgrades.ts";
 import { valueSizeSchema } from "../value-sizes.ts";
+import { chainRequestsIn, chainSchema } from "./custom-chain.ts";
 import { fileWarnings, sizeProblems } from "./custom-files.ts";
 import { environment, image, madeImage, type PodSection, podFields, programFields, secretsOf } from "./custom-pods.ts";
 import { operationSchema, roleSchema } from "./custom-requests.ts";
@@ -35,6 +36,7 @@ const network = z
       description: "Request that identifies the leader; without it, the network has no leader.",
       examples: [{ get: "/status", leader: "json.isLeader" }],
     }),
+    chain: chainSchema.optional(),
     connector: z.string().min(1).optional().meta({
       description:
         "Source of a JavaScript or TypeScript module that calls members over their own protocol. `connector: !file redis.ts` reads it from a file relative to the experiment. See docs/custom.md for its interface.",
@@ -60,7 +62,7 @@ export const custom = defineSystem({
   roles: ["leader", "follower", "member"],
   operations: [],
   writes: [],
-  described: ({ operations }) => {
+  described: ({ operations, chain }) => {
     const names = (does: (operation: Partial<Section["operations"][string]>) => unknown): string[] =>
       Object.entries((operations ?? {}) as Section["operations"]).flatMap(([name, one]) =>
         does(one ?? {}) ? [name] : [],
@@ -70,8 +72,12 @@ export const custom = defineSystem({
     const latest = names(({ reads, mayBeStale }) => reads !== undefined && mayBeStale === undefined);
     return {
       operations: names(() => true),
-      writes,
-      judged: { lost_writes: reads.length > 0 ? writes : [], linearizable: latest, replication: [] },
+      writes: names(({ writes, deletes, transaction }) => writes ?? deletes ?? transaction),
+      judged: {
+        ...{ lost_writes: reads.length > 0 ? writes : [], linearizable: latest, replication: [] },
+        lost_transactions: names(({ transaction }) => transaction),
+      },
+      ...(chain !== undefined && { hasBlocks: true }),
       ...(latest.length > 0 && writes.length > 0 ? { linearizable: true } : {}),
     };
   },
@@ -111,7 +117,14 @@ export const custom = defineSystem({
     })
     .prefault({})
     .meta({ description: "The keys and values that operations use." }),
-  client: ({ operations, ports, ready, role, connector }) => ({ operations, ports, ready, role, connector }),
+  client: ({ operations, ports, ready, role, connector, chain }) => ({
+    ...{ operations, ports, ready, role, connector },
+    ...(chain && { chain: { head: chain.head, block: chain.block, final: chain.final } }),
+  }),
+  finality: ({ chain }) => ({
+    depth: typeof chain?.final === "object" && "depth" in chain.final ? chain.final.depth : 0,
+    settle: chain?.settle,
+  }),
   members: ({ replicas }) => replicas,
   holders: ({ replicas, role }) =>
     role === undefined ? { member: replicas } : { leader: 1, follower: Math.max(0, replicas - 1) },
@@ -127,6 +140,7 @@ export const custom = defineSystem({
   problems: (section) => [
     ...portProblems(section),
     ...callProblems(section),
+    ...transactionProblems(section),
     ...podsIn(section).flatMap(([place, { files }]) => sizeProblems(`${place}.files`, files)),
   ],
   warnings: (section) => [
@@ -155,8 +169,9 @@ const podsIn = (section: Section): (readonly [place: string, pods: PodSection])[
 ];
 
 /** Every request that a section describes, with its place. */
-const requestsIn = ({ role, operations }: Section) => [
+const requestsIn = ({ role, operations, chain }: Section) => [
   ["role", role] as const,
+  ...chainRequestsIn(chain),
   ...Object.entries(operations).map(([name, one]) => [`operations.${name}`, one] as const),
 ];
 
@@ -179,6 +194,16 @@ function portProblems(section: Section): Finding[] {
         ],
   );
 }
+
+/** Transactions that cannot be looked up in blocks. */
+const transactionProblems = ({ operations, chain }: Section): Finding[] =>
+  Object.entries(operations)
+    .filter(([, { transaction }]) => transaction !== undefined && chain?.block.transactions === undefined)
+    .map(([name]) => ({
+      path: `network.operations.${name}.transaction`,
+      rule: "the transaction cannot be looked up, because network.chain.block.transactions is not set.",
+      fix: [{ [`network.operations.${name}.transaction`]: null }, "describe the transactions of a block"],
+    }));
 
 /** Functions that are called though there is no module that could have them. */
 const callProblems = (section: Section): Finding[] =>

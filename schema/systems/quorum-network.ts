@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { networkLinks } from "../link-profiles.ts";
 import { cpuSchema, durationSchema, sizeSchema } from "../units.ts";
+import { depthSchema, settleSchema } from "./custom-chain.ts";
 import { racecourseSchema } from "./quorum-racecourse.ts";
 import { nodeSelectorTerms } from "./system.ts";
 
@@ -157,6 +158,16 @@ export const quorumNetwork = z
       })
       .default({})
       .meta({ description: "Fixed addresses from the cluster's Service range; not needed with DNS names." }),
+    chain: z
+      .strictObject({
+        final: depthSchema.optional().meta({
+          description: "Depth at which a block is final. Default: the number of validators with clique, otherwise 0.",
+          examples: [{ depth: 6 }],
+        }),
+        settle: settleSchema.optional(),
+      })
+      .optional()
+      .meta({ description: "Settings for the comparison of the nodes' chains." }),
     racecourse: racecourseSchema.optional(),
     nodeSelectorTerms,
     links: networkLinks,

@@ -33,6 +33,12 @@ export const quorum = defineSystem({
   operations: ["transfer", "contract_call", "contract_read", "private_transfer", "deploy"],
   writes: quorumWrites,
   judged: { lost_writes: ["contract_call"] },
+  hasBlocks: true,
+  // A minority of k Clique signers seals at most k blocks of difficulty 2, which outweigh at most 2k blocks of the others.
+  finality: (section) => ({
+    depth: section.chain?.final?.depth ?? (section.consensus === "clique" ? validatorsOf(section) : 0),
+    settle: section.chain?.settle,
+  }),
   faults: [...usualFaults, ...volumeFaults],
   faultProblems,
   metrics: {

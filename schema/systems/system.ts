@@ -147,6 +147,8 @@ export interface SystemDefinition<
   readonly described?: (network: Readonly<Record<string, unknown>>) => Described;
   /** Parts of the section that drivers and conductor need besides the members; absent: none. */
   readonly client?: (network: z.output<Network>) => Readonly<Record<string, unknown>>;
+  /** For systems with `hasBlocks`: the number of blocks on top of a final block, and the longest wait after the load in ms. */
+  readonly finality?: (network: z.output<Network>) => { readonly depth: number; readonly settle?: number | undefined };
   /** Kinds of faults that its members can take; those on links every system can take. */
   readonly faults: readonly MemberFaultKind[];
   /** Upgrades of its members; absent: they change the `image` of the section. */

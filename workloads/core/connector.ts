@@ -80,6 +80,8 @@ export interface Outcome {
   readonly earlierMs?: Readonly<Record<string, number>>;
   /** Name under which feeds show what was written; there when it was acknowledged and the system has feeds. */
   readonly event?: string;
+  /** How the submitted transaction appears in blocks; also set for a failed operation if it is known. */
+  readonly transaction?: string;
   /** Sent because of this answer. A user's next turn begins when they are answered, too. */
   readonly next?: FollowUp;
 }
@@ -216,11 +218,25 @@ export interface Trial {
   readonly meaning: (answer: Answer) => string;
 }
 
+/** A member answered, but not with what was asked for. For example, it has pruned the block. */
+export class UnreadableAnswer extends Error {}
+
+/** Reads the chain of one member at a time. Each function throws {@link UnreadableAnswer}, or another error if there is no answer. */
+export interface BlockReader {
+  /** Returns the height of the latest block. */
+  head(member: Endpoint): Promise<number>;
+  /** Returns the height of the latest final block. It is absent if blocks become final at a fixed depth. */
+  final?(member: Endpoint): Promise<number>;
+  block(member: Endpoint, height: number): Promise<{ readonly hash: string; readonly transactions: readonly string[] }>;
+}
+
 /** The exports of `workloads/<system>/connector.ts`. */
 export interface ConnectorModule {
   /** What `orrery doctor` tries at a member; absent where no experiment describes requests. */
   trials?(parameters: RunSpec["parameters"]): readonly Trial[];
   connect(spec: RunSpec, options: ConnectOptions): Promise<Connector>;
+  /** Returns a reader for the members' blocks, for systems with `hasBlocks`. It needs no clean-up. */
+  blocks?(parameters: RunSpec["parameters"]): BlockReader | undefined;
   /**
    * Asks one member for its role and its leader; undefined when it does not answer within a short time, or is
    * no member now.

@@ -1,6 +1,8 @@
 import { Agent, request } from "undici";
 import type { z } from "zod";
+import type { Language } from "../../schema/expressions.ts";
 import type { Endpoint } from "../../schema/run.ts";
+import type { CustomRequest } from "../../schema/systems/custom-connector.ts";
 import { portOf } from "../../schema/systems/custom-pods.ts";
 import type { Request } from "../../schema/systems/custom-requests.ts";
 import type { Answer } from "../core/exchange.ts";
@@ -10,13 +12,14 @@ import type { clientSchema } from "./parameters.ts";
 import { atPort, compileRequest } from "./requests.ts";
 
 /** Asks a member once, in the network's own language. It throws an Error when there is no answer within its time. */
-export type AskOnce = (endpoint: Endpoint, values: { readonly key: string; readonly value: string }) => Promise<Answer>;
+export type AskOnce = (endpoint: Endpoint, values: Omit<CustomRequest, "signal">) => Promise<Answer>;
 
 /** Compiles a request that is sent to one member once, outside the load. */
 export function compileAskOnce(
   asked: Request,
   { ports, connector }: Pick<z.output<typeof clientSchema>, "ports" | "connector">,
   limitMs: number,
+  language?: Language,
 ): AskOnce {
   const port = portOf(ports, asked.port);
   const { call } = asked;
@@ -28,10 +31,10 @@ export function compileAskOnce(
       return await member.ask(call, values, AbortSignal.timeout(limitMs));
     };
   }
-  const makeRequest = compileRequest(asked);
+  const makeRequest = compileRequest(asked, language);
   const dispatcher = new Agent({ connections: 4, pipelining: 1, connect: connectWithin(limitMs) });
   return async (endpoint, values) => {
-    const { method, path, headers = {}, body } = makeRequest(values);
+    const { method, path, headers = {}, body } = makeRequest({ ...values, height: BigInt(values.height ?? 0) });
     const answer = await request(new URL(path, atPort(endpoint, port)), {
       method,
       headers,

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
+import { messageOf } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run.ts";
 import { portOf } from "../../schema/systems/custom-pods.ts";
 import { methodOf, type Operation } from "../../schema/systems/custom-requests.ts";
@@ -13,12 +14,13 @@ import { Members } from "../core/members.ts";
 import { seededRandom } from "../core/random.ts";
 import { valueMaker } from "../core/values.ts";
 import { compileBearing } from "./bearing.ts";
-import { compileMeaning, type Meaning } from "./meaning.ts";
+import { compileMeaning, compileTransaction, type Meaning } from "./meaning.ts";
 import { CalledMember, loadOwnConnector } from "./own-connector.ts";
 import { Pace } from "./pace.ts";
 import { clientSchema } from "./parameters.ts";
 import { atPort, compileRequest, secretHeaderValues } from "./requests.ts";
 
+export { blocks } from "./blocks.ts";
 export { role } from "./role.ts";
 export { trials } from "./trials.ts";
 
@@ -120,12 +122,12 @@ interface AskContext extends Pick<OperationContext, "remainingMs">, Partial<Pick
 /** By HTTP's rules a POST and a PATCH may do more when they come again, unless the experiment says what they do. */
 function overHttp(operation: Operation, meaningOf: MeaningOf, members: Members): Ask {
   const makeRequest = compileRequest(operation);
-  const { writes, deletes, reads, post, patch, resendAfter } = operation;
+  const { writes, deletes, reads, post, patch, resendAfter, transaction } = operation;
   const pace = new Pace();
   const isSuccess = (answer: Answer): boolean => !("code" in meaningOf(answer));
   const isRepeatable = (post ?? patch) === undefined || (writes ?? deletes ?? reads ?? resendAfter) !== undefined;
   const retries = {
-    once: !isRepeatable || resendAfter === "never",
+    once: !isRepeatable || resendAfter === "never" || transaction !== undefined,
     ...(typeof resendAfter === "number" && { resendAfterMs: resendAfter }),
     isNormallyQuick: () => pace.isQuick,
     isSuccess,
@@ -163,18 +165,21 @@ class CompiledOperation {
   readonly described: Operation;
   readonly #ask: Ask;
   readonly #meaningOf: MeaningOf;
+  readonly #transactionOf: ReturnType<typeof compileTransaction> | undefined;
 
   constructor(operation: Operation, meaningOf: MeaningOf, ask: Ask) {
     this.described = operation;
     this.#ask = ask;
     this.#meaningOf = meaningOf;
+    this.#transactionOf = operation.transaction === undefined ? undefined : compileTransaction(operation.transaction);
   }
 
   async carryOut(context: OperationContext, chosen: ChosenKey, value: string): Promise<Outcome> {
     const { key } = chosen;
     const { writes, deletes } = this.described;
     const reply = await this.#ask({ key, value }, context);
-    const { outcome, found } = this.#judge(reply);
+    const { outcome: answered, found } = this.#judge(reply);
+    const outcome = this.#withTransaction(answered, { key, value }, reply);
     if (writes === undefined && deletes === undefined) {
       return outcome.ok && isJudged(this.described) ? { ...outcome, read: { key, value: found ?? null } } : outcome;
     }
@@ -183,6 +188,16 @@ class CompiledOperation {
     // A member that answers with an error may have done it all the same: nobody here knows its rules.
     const write = { ...chosen, value: writes ? value : null, lingering, ...(refused && { refused }) };
     return { ...outcome, write };
+  }
+
+  /** An acknowledged transaction without an id could not be looked up, so its operation fails. */
+  #withTransaction(outcome: Outcome, values: Parameters<Ask>[0], { attempt }: Reply): Outcome {
+    if (this.#transactionOf === undefined) return outcome;
+    try {
+      return { ...outcome, transaction: this.#transactionOf(values, attempt.kind === "answer" ? attempt : undefined) };
+    } catch (error) {
+      return outcome.ok ? { ...outcome, ok: false, code: "unexpected_answer", message: messageOf(error) } : outcome;
+    }
   }
 
   async readBackAt(key: string, member: number): Promise<string | null> {

@@ -1,7 +1,7 @@
 import { messageOf } from "../../schema/errors.ts";
 import { parseExactJson, stringifyExactJson } from "../../schema/exact-numbers.ts";
-import type { Variables } from "../../schema/expressions.ts";
-import { answerLanguage, type Operation } from "../../schema/systems/custom-requests.ts";
+import type { ResultTypes, Variables } from "../../schema/expressions.ts";
+import { answerLanguage, type Operation, transactionLanguage } from "../../schema/systems/custom-requests.ts";
 import { type Answer, jsonOf } from "../core/exchange.ts";
 import { errorMessageOf } from "../core/failures.ts";
 import { rpcCallsIn, rpcErrorIn, rpcResponsesIn } from "./rpc-errors.ts";
@@ -24,11 +24,12 @@ export type Reading<Value> = (answer: Variables) => Value;
 
 function compileAs<Value>(
   text: string,
-  type: "string" | "bool",
+  types: ResultTypes,
   expected: string,
   convert: (value: unknown) => Value | undefined,
+  language = answerLanguage,
 ): Reading<Value> {
-  const read = answerLanguage.compile(text, type);
+  const read = language.compile(text, ...types);
   return (answer) => {
     let value: unknown;
     try {
@@ -44,14 +45,33 @@ function compileAs<Value>(
 }
 
 export const compileCondition = (text: string): Reading<boolean> =>
-  compileAs(text, "bool", "a bool", (value) => (typeof value === "boolean" ? value : undefined));
+  compileAs(text, ["bool"], "a bool", (value) => (typeof value === "boolean" ? value : undefined));
 
-const compileValue = (text: string): Reading<string> =>
-  compileAs(text, "string", "a string", (value) => (typeof value === "string" ? value : undefined));
+export const compileValue = (text: string, language = answerLanguage): Reading<string> =>
+  compileAs(text, ["string"], "a string", (value) => (typeof value === "string" ? value : undefined), language);
+
+/** Compiles an expression for a height: a number, a decimal string, or a hex string with 0x. */
+export const compileHeight = (text: string): Reading<number> =>
+  compileAs(text, ["string", "int"], "a height", (value) => {
+    const height = /^(\d+|0x[\da-f]+)$/i.test(String(value)) && typeof value !== "object" ? Number(value) : Number.NaN;
+    return Number.isSafeInteger(height) ? height : undefined;
+  });
+
+/** Compiles an expression for a list of strings. Some chains return null for an empty list. */
+export const compileList = (text: string): Reading<readonly string[]> =>
+  compileAs(text, ["list"], "a list of strings", (value) =>
+    value === null ? [] : Array.isArray(value) && value.every((one) => typeof one === "string") ? value : undefined,
+  );
+
+/** Compiles the expression for the id of a transaction. Without an answer, it can use only the key and the value. */
+export function compileTransaction(text: string): (values: Variables, answer: Answer | undefined) => string {
+  const read = compileValue(text, transactionLanguage);
+  return (values, answer) => read(Object.assign(answer === undefined ? {} : variablesOf(answer), values));
+}
 
 /** Compiles an expression for the id of a member: a string, an integer of any size, or null for no member. */
 export const compileId = (text: string): Reading<string | null> =>
-  compileAs(text, "string", "a string or an integer", (value) => {
+  compileAs(text, ["string"], "a string or an integer", (value) => {
     if (value === null || typeof value === "string") return value;
     return typeof value === "bigint" || Number.isSafeInteger(value) ? String(value) : undefined;
   });

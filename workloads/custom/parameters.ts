@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { chainRequests } from "../../schema/systems/custom-chain.ts";
 import { plannedOperationSchema, roleSchema } from "../../schema/systems/custom-requests.ts";
 
 /** Parameters of a run that describe the network: `client` in schema/systems/custom.ts. */
@@ -7,5 +8,6 @@ export const clientSchema = z.object({
   ports: z.record(z.string(), z.int()),
   ready: z.object({ get: z.string(), port: z.string().optional() }).optional(),
   role: roleSchema.optional(),
+  chain: chainRequests.optional(),
   connector: z.string().optional(),
 });

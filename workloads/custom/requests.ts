@@ -5,8 +5,8 @@ import { methodOf, type Request, requestLanguage } from "../../schema/systems/cu
 import type { MemberRequest } from "../core/exchange.ts";
 
 /** Makes the requests of an operation; what it sends is a matter of the variables alone. */
-export function compileRequest(request: Request): (variables: Variables) => MemberRequest {
-  const compile = (text: string): Template => compileTemplate(text, requestLanguage);
+export function compileRequest(request: Request, language = requestLanguage): (variables: Variables) => MemberRequest {
+  const compile = (text: string): Template => compileTemplate(text, language);
   const { method, path } = methodOf(request);
   const pathOf = compile(path);
   const headers = Object.entries(request.headers).map(([name, text]) => [name, compile(text)] as const);
@@ -44,6 +44,7 @@ function compileBody({ body, json, form }: Request, compile: (text: string) => T
 
 function compileJson(value: unknown, compile: (text: string) => Template): (variables: Variables) => unknown {
   if (typeof value === "string") {
+    if (value === "{height}") return ({ height }) => Number(height);
     const digits = digitsInBraces(value);
     return digits === undefined ? compile(value) : () => rawNumber(digits);
   }

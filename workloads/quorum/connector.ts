@@ -18,6 +18,7 @@ import { type Content, codeOf, endsIn, publicWay, Sender, type Way } from "./sen
 import { decodeGet, deployCode, encodeGet, encodePut, NoContract } from "./storage-contract.ts";
 import { fromHex } from "./transaction.ts";
 
+export { blocks } from "./chain.ts";
 export { role } from "./role.ts";
 
 /** The load parameters of schema/systems/quorum.ts as the plan resolves them: sizes in bytes. */

@@ -134,10 +134,11 @@ export class Sender {
     const found = await this.#insist(receipt, signed, way, endpoint, context);
     if (found === undefined) {
       account.doubt();
-      return { ok: false, code: "timeout", endpoint, attempts };
+      return { ok: false, code: "timeout", endpoint, attempts, transaction: signed.hash };
     }
     account.settled(nonce);
-    const how = { endpoint, attempts, earlierMs: { inclusion: performance.now() - found.includedAtMs } };
+    const earlierMs = { inclusion: performance.now() - found.includedAtMs };
+    const how = { endpoint, attempts, earlierMs, transaction: signed.hash };
     return found.status === 1 ? { ok: true, event: signed.hash, ...how } : { ok: false, code: "reverted", ...how };
   }
 

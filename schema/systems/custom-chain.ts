@@ -1,0 +1,93 @@
+import { z } from "zod";
+import { expressionField, Language } from "../expressions.ts";
+import { durationSchema } from "../units.ts";
+import { answerLanguage, checkRequest, requestFields, uses } from "./custom-requests.ts";
+
+/** The variables of the request for a block. */
+export const blockLanguage = new Language({ height: "int" });
+/** Requests for a height have no variables. */
+export const headLanguage = new Language({});
+
+const heightRequest = z
+  .strictObject({
+    ...requestFields(headLanguage, "/status"),
+    height: expressionField(answerLanguage, "string", "int").meta({
+      description: "Expression for the height in the response: a number, a decimal string or a hex string with 0x.",
+      examples: ["json.result.sync_info.latest_block_height"],
+    }),
+  })
+  .superRefine((written, context) => checkRequest(written, context, headLanguage));
+
+const blockRequest = z
+  .strictObject({
+    ...requestFields(blockLanguage, "/block?height={height}"),
+    hash: expressionField(answerLanguage, "string").meta({
+      description: "Expression for the hash of the block.",
+      examples: ["json.result.block_id.hash"],
+    }),
+    transactions: expressionField(answerLanguage, "list")
+      .optional()
+      .meta({
+        description: "Expression for the transactions of the block, as a list of strings.",
+        examples: ["json.result.block.data.txs"],
+      }),
+  })
+  .superRefine((written, context) => {
+    checkRequest(written, context, blockLanguage);
+    if (written.call === undefined && !uses(written, "height"))
+      context.addIssue({ code: "custom", message: "the request for a block must contain {height} or {height.hex()}" });
+  });
+
+export const depthSchema = z.strictObject({
+  depth: z
+    .int()
+    .min(0)
+    .max(10_000)
+    .meta({
+      description: "Number of blocks that must follow a block before it is final.",
+      unit: "blocks",
+      examples: [6],
+    }),
+});
+
+export const defaultSettleMs = 60_000;
+
+export const settleSchema = durationSchema({ min: "1s", max: "1h" }).meta({
+  description: "Longest wait after the load for pending transactions and for members that are behind. Default: 60s.",
+  examples: ["2m"],
+});
+
+/** The requests that read a chain from a member. */
+export const chainRequests = z.object({
+  head: heightRequest.meta({
+    description: "Request for the height of a member's latest block.",
+    examples: [{ get: "/status", height: "json.result.sync_info.latest_block_height" }],
+  }),
+  block: blockRequest.meta({
+    description: "Request for the block at `{height}`. `{height.hex()}` is the same height in hex, with 0x.",
+    examples: [{ get: "/block?height={height}", hash: "json.result.block_id.hash" }],
+  }),
+  final: z
+    .union([z.literal("head"), depthSchema, heightRequest], {
+      error: 'it is "head" if every block is final, a depth such as {depth: 6}, or a request like `head`',
+    })
+    .meta({
+      description:
+        "The blocks that must never change: all (`head`), those at a depth, or up to the height of a request.",
+      examples: ["head", { depth: 6 }],
+    }),
+});
+export type ChainRequests = z.output<typeof chainRequests>;
+
+export const chainSchema = z
+  .strictObject({ ...chainRequests.shape, settle: settleSchema.optional() })
+  .meta({
+    description: "How to read blocks from a member. With this section, every run compares the members' chains.",
+  });
+
+/** Returns the requests of a `chain` section with their paths. */
+export const chainRequestsIn = (chain: ChainRequests | undefined) =>
+  (["head", "block", "final"] as const).flatMap((name) => {
+    const request = chain?.[name];
+    return typeof request === "object" && "headers" in request ? [[`chain.${name}`, request] as const] : [];
+  });

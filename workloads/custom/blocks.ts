@@ -1,0 +1,53 @@
+import { messageOf } from "../../schema/errors.ts";
+import type { Language } from "../../schema/expressions.ts";
+import type { Endpoint, RunSpec } from "../../schema/run.ts";
+import { blockLanguage, type ChainRequests, headLanguage } from "../../schema/systems/custom-chain.ts";
+import type { Request } from "../../schema/systems/custom-requests.ts";
+import { type BlockReader, UnreadableAnswer } from "../core/connector.ts";
+import { compileExcerpt } from "../core/failures.ts";
+import { compileAskOnce } from "./ask.ts";
+import { compileHeight, compileList, compileValue, type Reading, statusText, variablesOf } from "./meaning.ts";
+import { clientSchema } from "./parameters.ts";
+import { secretHeaderValues } from "./requests.ts";
+import { rpcErrorIn } from "./rpc-errors.ts";
+
+const limitMs = 5_000;
+
+/** Returns the reader for the `chain` section of an experiment, if it has one. */
+export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefined {
+  const { chain, ...client } = clientSchema.parse(parameters);
+  return chain && describedBlocks(chain, client);
+}
+
+/** Compiles the requests that read a chain. */
+export function describedBlocks(
+  { head, block, final }: ChainRequests,
+  client: Parameters<typeof compileAskOnce>[1],
+): BlockReader {
+  const compile = <Value>(request: Request, language: Language, read: Reading<Value>) => {
+    const ask = compileAskOnce(request, client, limitMs, language);
+    const excerpt = compileExcerpt(secretHeaderValues(request));
+    return async (endpoint: Endpoint, height?: number): Promise<Value> => {
+      const answer = await ask(endpoint, { key: "", value: "", ...(height !== undefined && { height }) });
+      const variables = variablesOf(answer);
+      try {
+        if (answer.status >= 300) throw new Error(statusText(answer));
+        return read(variables);
+      } catch (error) {
+        throw new UnreadableAnswer(excerpt(rpcErrorIn(variables.json)?.message ?? messageOf(error), 300));
+      }
+    };
+  };
+  const hashIn = compileValue(block.hash);
+  const transactionsIn = block.transactions === undefined ? () => [] : compileList(block.transactions);
+  return {
+    head: compile(head, headLanguage, compileHeight(head.height)),
+    ...(typeof final === "object" &&
+      "height" in final && { final: compile(final, headLanguage, compileHeight(final.height)) }),
+    block: compile(block, blockLanguage, (answer) => {
+      const hash = hashIn(answer);
+      if (hash === "") throw new Error(`${JSON.stringify(block.hash)} is empty`);
+      return { hash, transactions: transactionsIn(answer) };
+    }),
+  };
+}
