@@ -55,6 +55,7 @@ const judgementSchema = z.strictObject({
       z.strictObject({
         kind: z.string(),
         text: z.string(),
+        cause: z.string().optional(),
         atMs: z.number().optional(),
         proof: textTableSchema.optional(),
         operations: z.array(spanSchema).optional(),
@@ -146,7 +147,11 @@ export function withViolations(
       });
     }
   }
-  return results;
+  const causes = checked.flatMap(({ violations }) => violations.filter(({ isAllowed }) => !isAllowed));
+  return results.map((result) => {
+    const { cause } = causes.find(({ rule }) => rule.metric === result.metric) ?? {};
+    return cause === undefined || result.met ? result : { ...result, cause };
+  });
 }
 
 /** Returns the checker's entry in summary.json. */

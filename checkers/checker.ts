@@ -4,7 +4,7 @@ import type { Experiment } from "../schema/experiment.ts";
 import type { Finding } from "../schema/fixes.ts";
 import type { MeasuredSystem, Metric, MetricDefinition } from "../schema/metrics.ts";
 import type { WorkerResult } from "../schema/results.ts";
-import type { FaultEvidence, RunSpec } from "../schema/run.ts";
+import type { FaultEvidence, Progress, RunSpec } from "../schema/run.ts";
 import type { Span, Summary, TextTable } from "../schema/summary.ts";
 import type { AnySystem } from "../schema/systems/index.ts";
 import type { ResultTable } from "../schema/systems/system.ts";
@@ -124,6 +124,8 @@ export interface Violation {
   /** A key of the checker's `violations`. */
   readonly kind: string;
   readonly text: string;
+  /** A clause that completes "the run failed because". @default the metric and its value */
+  readonly cause?: string;
   /** Milliseconds into the measure phase. The fault search tries the faults before that time first. */
   readonly atMs?: number;
   readonly proof?: TextTable;
@@ -161,7 +163,7 @@ export interface BuiltInChecker<Observations = unknown>
 interface ExperimentRules {
   /** Metrics whose names have variable parts: their parser, their short forms for messages, and their descriptions. */
   readonly metricFamily?: {
-    parse(name: string): Omit<Metric, "checker"> | undefined;
+    parse(name: string, system: MeasuredSystem): Omit<Metric, "checker"> | undefined;
     readonly forms: readonly string[];
     readonly texts: Readonly<Record<string, string>>;
   };
@@ -174,7 +176,10 @@ interface ExperimentRules {
   /** Finds settings that conflict with the checker. */
   problems?(experiment: Experiment, system: AnySystem): Finding[];
   /** Returns the checker's fields of the run specification, and the time that its recorder may need after the load. */
-  plan?(experiment: Experiment): { readonly spec: Partial<RunSpec>; readonly afterLoadMs: number } | undefined;
+  plan?(
+    experiment: Experiment,
+    system: AnySystem,
+  ): { readonly spec: Partial<RunSpec>; readonly afterLoadMs: number } | undefined;
 }
 
 type Advice = Pick<Finding, "rule" | "fix">;
@@ -191,6 +196,8 @@ export interface DriverWorker extends Worker {
 }
 
 export interface BuiltInRecorder extends Omit<Recorder, "finish"> {
+  /** Returns fields for the worker's progress report, about once a second. */
+  progress?(): Partial<Progress>;
   finish(): Awaitable<BuiltInRecording>;
 }
 

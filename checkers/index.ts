@@ -1,4 +1,5 @@
 import type { MeasuredSystem } from "../schema/metrics.ts";
+import { chain } from "./chain/checker.ts";
 import type { BuiltInChecker, ViolationKind } from "./checker.ts";
 import { delivery } from "./delivery/checker.ts";
 import { durability } from "./durability/checker.ts";
@@ -6,7 +7,7 @@ import { linearizability } from "./linearizability/checker.ts";
 import { replication } from "./replication/checker.ts";
 
 /** The checkers that come with Orrery, in the order in which they record and are reported. */
-export const builtInCheckers: readonly BuiltInChecker[] = [durability, linearizability, replication, delivery];
+export const builtInCheckers: readonly BuiltInChecker[] = [chain, durability, linearizability, replication, delivery];
 
 /** The fields with which the definition of a system selects and configures these checkers. */
 export interface CheckedSystem {

@@ -127,7 +127,8 @@ export const inStage = (metric: string, stage: string): string => `${metric} dur
 /** Parses the name of a metric. Returns undefined if the system has no such metric. */
 export function parseMetric(name: string, system: MeasuredSystem, checkers = checkersOf(system)): Metric | undefined {
   const [whole = name, stage] = name.split(" during ");
-  const metric = runMetric(whole, system, checkers) ?? familyMetric(whole, checkers) ?? operationMetric(whole, system);
+  const metric =
+    runMetric(whole, system, checkers) ?? familyMetric(whole, system, checkers) ?? operationMetric(whole, system);
   if (stage === undefined || metric === undefined) return metric;
   const { subject, measure = "", checker } = metric;
   const hasStages = subject === "success_ratio" || (checker === undefined && stagedMeasures.includes(measure));
@@ -151,9 +152,9 @@ function runMetric(name: string, system: MeasuredSystem, checkers: readonly Buil
   return { kind: definition.kind, subject, checker, definition, own: definition.merge && definition, scopes };
 }
 
-function familyMetric(name: string, checkers: readonly BuiltInChecker[]): Metric | undefined {
+function familyMetric(name: string, system: MeasuredSystem, checkers: readonly BuiltInChecker[]): Metric | undefined {
   return checkers.flatMap((checker) => {
-    const metric = checker.metricFamily?.parse(name);
+    const metric = checker.metricFamily?.parse(name, system);
     return metric === undefined ? [] : { ...metric, checker };
   })[0];
 }

@@ -253,7 +253,7 @@ export const workerResultSchema = z.strictObject({
     })
     .nullable()
     .default(null),
-  /** The observations of the project's own checkers, by checker name. */
+  /** The observations of checkers, by checker name. */
   observations: z.record(z.string(), z.json()).optional(),
   /** Absent where replication was not observed. */
   replication: replicationResultSchema.optional(),

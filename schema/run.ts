@@ -177,6 +177,10 @@ export const runSpecSchema = z.strictObject({
   memberAgents: z.strictObject({ host: z.string(), port: z.int().min(1).max(65_535) }).optional(),
   /** Acknowledged writes are followed to every member; absent where they are not. */
   replication: z.strictObject({ deadlineMs: z.number().positive() }).optional(),
+  /** The members' blocks are watched, and the transactions of `operations` are looked up; absent where they are not. */
+  chain: z
+    .strictObject({ depth: z.int().min(0), settleMs: z.number().positive(), operations: z.array(z.string()) })
+    .optional(),
   /** The names of the project's own checkers that judge this run. */
   checkers: z.array(z.string()).optional(),
   /** Lines that members write are kept, up to so many bytes; absent where they are not. */
@@ -241,6 +245,8 @@ export const progressSchema = z.strictObject({
   /** Completed operations per second and p99 latency over the last second; null before there is one. */
   ratePerSecond: z.number().min(0),
   p99Ms: z.number().min(0).nullable(),
+  /** The block height of each member, or null while it does not answer; reported by the first worker if members keep blocks. */
+  heights: z.array(z.number().nullable()).optional(),
 });
 export type Progress = z.output<typeof progressSchema>;
 

@@ -71,6 +71,8 @@ export const objectiveResultSchema = z.strictObject({
   met: z.boolean(),
   /** The reason why it is not met; absent when it is. */
   reason: z.string().optional(),
+  /** The violation that broke the objective, as a clause for the conclusion. */
+  cause: z.string().optional(),
   /**
    * The objective applies although the experiment does not list it: no checker finds a violation, no
    * member crashes, and most requests of each operation succeed. It is listed only when missed.

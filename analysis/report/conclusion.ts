@@ -18,8 +18,10 @@ export function conclusion(summary: Summary): string {
   return sentences.join(" ");
 }
 
-/** `success_ratio was 95 % (wanted: at least 99.9 %).` */
+/** `success_ratio was 95 % (wanted: at least 99.9 %).` Violations that state their own cause take precedence. */
 function missed({ objectives }: Summary): string {
+  const causes = objectives.flatMap(({ cause }) => cause ?? []);
+  if (causes.length > 0) return `${causes.join("; ")}.`;
   const each = objectives
     .filter(({ met }) => !met)
     .map((objective) => {

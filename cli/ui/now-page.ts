@@ -1,6 +1,7 @@
 import { figure } from "../../analysis/report/chart.ts";
 import { timeCharts } from "../../analysis/report/figures.ts";
 import { formatCount, formatMs, formatRate, formatTenths, plural, sentence } from "../../analysis/report/format.ts";
+import { type HeightSample, heightsChart } from "../../analysis/report/heights.ts";
 import { type Html, html, nothing, type Result, table } from "../../analysis/report/html.ts";
 import { linkRings } from "../../analysis/report/links.ts";
 import { partOf, topology, withParts } from "../../analysis/report/members.ts";
@@ -50,9 +51,13 @@ export function partsOf(watched: Watched): Parts {
   const begun = spec !== undefined && status !== undefined && status.startAtMs !== null ? { spec, status } : undefined;
   const view = begun && memory.steady(liveView(begun.status, begun.spec));
   const points = seconds.points(spec?.phases.warmupMs ?? 0);
+  const heights = seconds.heights(spec?.phases.warmupMs ?? 0);
   return {
     state: html`${stateOf(watched, view)}${view === undefined ? nothing : figures(view)}`,
-    time: begun === undefined ? nothing : memory.time.show([points, begun.status.faults], () => charts(begun, points)),
+    time:
+      begun === undefined
+        ? nothing
+        : memory.time.show([points, heights, begun.status.faults], () => charts(begun, points, heights)),
     members: memory.members.show([progress.pods, spec, status?.faults], () => members(progress)),
     faults: begun === undefined || view === undefined ? nothing : faults(begun, view),
     lines: lines(progress),
@@ -101,13 +106,21 @@ interface Begun {
   readonly status: RunStatus;
 }
 
-function charts({ spec, status }: Begun, points: ReturnType<JournalReader["seconds"]["points"]>): Html {
+function charts(
+  { spec, status }: Begun,
+  points: ReturnType<JournalReader["seconds"]["points"]>,
+  heights: readonly HeightSample[],
+): Html {
   if (points.length < 2) return html`<p class="note">Waiting for the first measurements.</p>`;
   const { warmupMs, measureMs } = spec.phases;
   const course = { spec, measureFromMs: (status.startAtMs ?? 0) + warmupMs };
   // Which writes a fault disturbed is known once all of them are there.
   const happened = { faults: status.faults.map((fault) => ({ ...fault, failover_ms: null })) };
-  return html`${timeCharts(points, course, happened, measureMs).map(figure)}`;
+  const ofBlocks =
+    heights.length === 0
+      ? []
+      : [heightsChart(heights, course, happened, Math.max(measureMs, heights.at(-1)?.atMs ?? 0))];
+  return html`${[...ofBlocks, ...timeCharts(points, course, happened, measureMs)].map(figure)}`;
 }
 
 /** Members as the report draws them; before the load begins, the pods there are. */

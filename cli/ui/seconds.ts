@@ -1,4 +1,5 @@
 import type { TimePoint } from "../../analysis/metrics/merge.ts";
+import type { HeightSample } from "../../analysis/report/heights.ts";
 import type { Progress, RunStatus } from "../../schema/run.ts";
 
 const secondMs = 1_000;
@@ -21,12 +22,14 @@ const counts = ["offered", "completed", "failed"] as const;
 export function secondsOf() {
   const last = new Map<number, Pick<Progress, (typeof counts)[number]> & { readonly atMs: number }>();
   const seconds: Second[] = [];
+  const heights: HeightSample[] = [];
   return {
     add({ startAtMs, state, workers }: Pick<RunStatus, "startAtMs" | "state" | "workers">): void {
       for (const { index, progress, lastSeenAtMs } of workers) {
         if (startAtMs === null || progress === null || lastSeenAtMs === null) continue;
         const before = last.get(index) ?? { atMs: 0, offered: 0, completed: 0, failed: 0 };
         const atMs = lastSeenAtMs - startAtMs;
+        if (progress.heights && atMs > (heights.at(-1)?.atMs ?? 0)) heights.push({ atMs, heights: progress.heights });
         // After the load a worker is heard of when it delivers, which is no report.
         if (atMs <= before.atMs || (state !== "running" && progress.completed === before.completed)) continue;
         for (let second = Math.floor(before.atMs / secondMs); second * secondMs < atMs; second += 1) {
@@ -42,6 +45,11 @@ export function secondsOf() {
         last.set(index, { ...progress, atMs });
       }
     },
+    /** Returns the members' block heights, thinned out for a chart. */
+    heights: (warmupMs: number): HeightSample[] =>
+      heights
+        .filter((_, index) => index % Math.ceil(heights.length / mostPoints) === 0)
+        .map((sample) => ({ ...sample, atMs: sample.atMs - warmupMs })),
     /** Points for a chart, as far as all workers have reported. */
     points(warmupMs: number): TimePoint[] {
       const known = Math.floor(Math.min(Infinity, ...[...last.values()].map(({ atMs }) => atMs)) / secondMs);

@@ -15,6 +15,9 @@ const operationBytes = 40;
 /** The last write of a key, and a second of one operation's histograms, in the JavaScript heap. */
 const keyBytes = 450;
 const secondBytes = 300;
+/** A transaction that is looked up in blocks, in the heap; and the rows about one member's blocks in a second. */
+const transactionBytes = 400;
+const watchedBytes = 400;
 /** Values on their way at a time, and their copies; workloads/kv/connector.ts keeps to it. */
 const mostValueBytes = 96 * mebibyte;
 /** The heap needs this much more than what is in it, or collecting garbage takes over. */
@@ -30,7 +33,7 @@ export function driverMemory({ network, workload }: Experiment): { readonly cont
     "rate" in arrival
       ? scheduleOf(levelsOf(arrival, phases)).dueBetween(0, 1000 * seconds) / workers
       : seconds * fastestRate;
-  const { writes } = systemOf(network);
+  const { writes, hasBlocks, members } = systemOf(network);
   const weights = Object.entries(operations).map(([name, weight = 0]) => ({ name, weight }));
   const sumOf = (some: typeof weights): number => some.reduce((sum, { weight }) => sum + weight, 0);
   const written = (count * sumOf(weights.filter(({ name }) => writes.includes(name)))) / sumOf(weights);
@@ -38,7 +41,8 @@ export function driverMemory({ network, workload }: Experiment): { readonly cont
   const keys = Math.min(written, "keys" in parameters ? parameters.keys + sampled : Number.POSITIVE_INFINITY);
   const values =
     "valueSize" in parameters ? Math.min(mostValueBytes, 2 * count * averageSize(parameters.valueSize)) : 0;
-  const heap = heapSlack * (keys * keyBytes + seconds * weights.length * secondBytes);
+  const blocks = hasBlocks ? written * transactionBytes + seconds * members(network) * watchedBytes : 0;
+  const heap = heapSlack * (keys * keyBytes + seconds * weights.length * secondBytes + blocks);
   const container = Math.max(leastBytes, baseBytes + count * operationBytes + values + heap);
   return { container: Math.ceil(container / mebibyte) * mebibyte, heap: Math.ceil(heap / mebibyte) * mebibyte };
 }

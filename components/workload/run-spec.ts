@@ -209,7 +209,9 @@ const timeAroundLoad = ({ network, workload }: Experiment) =>
   systemOf(network).timeAroundLoad?.(workload.parameters) ?? { beforeMs: 0, afterMs: 0 };
 
 const checkerPlans = (experiment: Experiment) =>
-  checkersOf(systemOf(experiment.network)).flatMap((checker) => checker.plan?.(experiment) ?? []);
+  checkersOf(systemOf(experiment.network)).flatMap(
+    (checker) => checker.plan?.(experiment, systemOf(experiment.network)) ?? [],
+  );
 
 /** The time that drivers may need after the load, for checkers and for the system's own measurements. */
 const afterLoadMs = (experiment: Experiment): number =>

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuiltInChecker, BuiltInRecorder, BuiltInRecording, DriverWorker } from "../../checkers/checker.ts";
 import { builtInCheckers } from "../../checkers/index.ts";
-import { checkerFile, type RunSpec } from "../../schema/run.ts";
+import { checkerFile, type Progress, type RunSpec } from "../../schema/run.ts";
 import type { Completed } from "./load.ts";
 
 /**
@@ -28,6 +28,7 @@ export async function startRecorders(checkers: readonly BuiltInChecker[], worker
     completed(operation: Completed, isMeasured: boolean): void {
       for (const recorder of recorders.values()) recorder.completed?.(operation, isMeasured);
     },
+    progress: (): Partial<Progress> => Object.assign({}, ...[...recorders.values()].map((one) => one.progress?.())),
     async afterLoad(): Promise<void> {
       for (const recorder of recorders.values()) await recorder.afterLoad?.();
     },

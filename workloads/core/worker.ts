@@ -5,7 +5,7 @@ import type { BuiltInChecker, BuiltInRecording } from "../../checkers/checker.ts
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type Measurements, type WorkerResult, workerResultSchema, workerResultVersion } from "../../schema/results.ts";
-import type { PhaseName, RunSpec } from "../../schema/run.ts";
+import type { PhaseName, Progress, RunSpec } from "../../schema/run.ts";
 import { deliveryLimitMs, joinLimitMs } from "../../schema/time-limits.ts";
 import { type Clock, shiftedClock, sleepUntil, systemClock, wallLeadMs } from "./clock.ts";
 import { type ClockOffset, ConductorClient } from "./conductor-client.ts";
@@ -148,7 +148,14 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
 
   const ended = new AbortController();
   session.over.addEventListener("abort", () => ended.abort(), { once: true });
-  const reports = reportProgress(clock, recorder, session, { startUs, measureUs, endUs }, ended.signal);
+  const reports = reportProgress(
+    clock,
+    recorder,
+    recorders.progress,
+    session,
+    { startUs, measureUs, endUs },
+    ended.signal,
+  );
   const health = watchHealth(clock, { startUs, fromUs: measureUs, toUs: endUs }, session.stop);
   const during = session.connector.measureDuring?.({
     fromMs: measureUs / 1000,
@@ -235,6 +242,7 @@ async function watchHealth(clock: Clock, span: Parameters<typeof watchCpuSupply>
 async function reportProgress(
   clock: Clock,
   recorder: Recorder,
+  ofCheckers: () => Partial<Progress>,
   { conductor, unwanted }: Session,
   bounds: { readonly startUs: number; readonly measureUs: number; readonly endUs: number },
   ended: AbortSignal,
@@ -244,7 +252,7 @@ async function reportProgress(
     const nowUs = clock.nowUs();
     recorder.roll(nowUs);
     const phase = nowUs < bounds.measureUs ? "warmup" : nowUs < bounds.endUs ? "measure" : "cooldown";
-    if (!(await conductor.progress({ phase, ...recorder.progress() }))) unwanted.abort();
+    if (!(await conductor.progress({ phase, ...recorder.progress(), ...ofCheckers() }))) unwanted.abort();
   }
 }
 

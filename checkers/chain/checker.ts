@@ -1,0 +1,102 @@
+import { anyPercentile, splitMetric } from "../../schema/metric-names.ts";
+import type { MeasuredSystem } from "../../schema/metrics.ts";
+import { defaultSettleMs } from "../../schema/systems/custom-chain.ts";
+import type { BuiltInChecker } from "../checker.ts";
+import type { Observed } from "./read.ts";
+import { chainTables } from "./tables.ts";
+
+/** Returns the time between two requests for a member's height. All members together get at most 200 per second. */
+export const pollEveryMs = (members: number): number => Math.max(200, 5 * members);
+/** The time for reading the last blocks after the wait. */
+export const finishLimitMs = 15_000;
+
+const transactionsOf = ({ judged, writes = [] }: MeasuredSystem) => judged?.lost_transactions ?? writes;
+
+const count = (text: string) => ({ kind: "count", text, includesWarmup: true }) as const;
+
+/** Compares the blocks of all members during the whole run, and looks up every transaction in the final chain. */
+export const chain: BuiltInChecker<Observed | null> = {
+  name: "chain",
+  title: "Chain",
+  check: { name: "chain", title: "Were enough blocks and transactions read to judge the chain?" },
+  appliesTo: ({ hasBlocks }) => hasBlocks === true,
+  metrics: {
+    forked_heights: count("heights at which two members had different final blocks"),
+    changed_final_blocks: count("heights at which a member replaced a final block"),
+    stuck_members: count("members that did not catch up after the load"),
+    duplicate_transactions: count("transactions that are in the final chain more often than they were sent"),
+    lost_transactions: {
+      ...count("acknowledged transactions that are not in the final chain"),
+      keyFigure: { name: "transactions lost" },
+    },
+    reorgs: count("largest number of times that one member replaced its latest blocks"),
+    reorg_depth: count("largest number of blocks that a member replaced at once"),
+    finality_gap: { kind: "duration", text: "longest time without a new final block at any member", floor: 500 },
+    block_time: { kind: "duration", text: "mean time between blocks" },
+    catch_up_time: {
+      kind: "duration",
+      text: "longest time that a member stayed behind while no fault held it back; `catch_up_time.<member>` for one member",
+      floor: 1_000,
+    },
+    block_lag: count(
+      "most blocks that a member lacked a second after another had them; `block_lag.<member>` for one member",
+    ),
+  },
+  violations: {
+    "forked-chain": {
+      description: "Members finalized different blocks.",
+      metric: "forked_heights",
+      max: 0,
+      strict: true,
+    },
+    "changed-final-block": {
+      ...{ metric: "changed_final_blocks", max: 0, strict: true },
+      description: "A block that counted as final was replaced.",
+    },
+    "stuck-member": { description: "A member did not catch up.", metric: "stuck_members", max: 0 },
+    "duplicate-transaction": {
+      ...{ metric: "duplicate_transactions", max: 0 },
+      description: "A transaction that was sent once is in the final chain twice.",
+    },
+  },
+  metricFamily: {
+    parse: (name, system) => {
+      const metric = splitMetric(name);
+      const { subject, member, measure, percentile } = metric;
+      if (member !== undefined) {
+        const kind = subject === "block_lag" ? "count" : "duration";
+        return /^(block_lag|catch_up_time)\.\d+$/.test(name) ? { ...metric, kind } : undefined;
+      }
+      const isTime = ["inclusion", "finality"].includes(measure) && !Object.hasOwn(system.times, measure);
+      return isTime && percentile !== undefined && transactionsOf(system).includes(subject) ? metric : undefined;
+    },
+    forms: [`<transaction>.<inclusion|finality>.${anyPercentile}`],
+    texts: { "<operation>.finality": "time from when the operation was due until its block was final at some member" },
+  },
+  tables: chainTables,
+  judgedOperations: ({ subject, percentile }, system) =>
+    percentile !== undefined ? [subject] : subject.endsWith("_transactions") ? transactionsOf(system) : undefined,
+  objectiveProblem: (metric, place, _, system) =>
+    chain.judgedOperations?.(metric, system)?.length === 0
+      ? {
+          rule: `${metric.subject} needs an operation that submits transactions.`,
+          fix: [{ [place]: null }, "add `transaction` to that operation"],
+        }
+      : undefined,
+  plan: ({ network }, system) => {
+    const { depth = 0, settle: settleMs = defaultSettleMs } = system.finality?.(network) ?? {};
+    const spec = { chain: { depth, settleMs, operations: [...transactionsOf(system)] } };
+    return { spec, afterLoadMs: settleMs + finishLimitMs };
+  },
+  record: async (worker) => {
+    const { chain: settings, system, parameters } = worker.spec;
+    if (settings === undefined) return undefined;
+    const { loadConnector } = await import("../../workloads/core/connector.ts");
+    const reader = (await loadConnector(system)).blocks?.(parameters);
+    if (reader === undefined)
+      throw new Error(`the system ${system} sets hasBlocks, but its connector exports no blocks().`);
+    return (await import("./record.ts")).record(worker, settings, reader);
+  },
+  read: async (files) => (await import("./read.ts")).readObserved(files),
+  judge: async (run) => run.spec.chain && (await import("./judge.ts")).judge(run, run.spec.chain),
+};

@@ -1,0 +1,90 @@
+import type { ChainTable } from "./read.ts";
+
+/** The heights of one member from a time on. */
+export interface Sighting {
+  readonly atMs: number;
+  readonly state: string;
+  readonly head: number;
+  readonly final: number;
+  readonly problem: string;
+}
+
+/** Returns the index of the first of some sorted values that meets a condition, or their number. */
+function firstIndex(length: number, holds: (index: number) => boolean): number {
+  let [low, high] = [0, length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (holds(middle)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+/** The greatest height that any member had reported, over time. */
+export class Peak {
+  readonly steps: { readonly atMs: number; readonly height: number }[] = [];
+
+  constructor(tables: readonly ChainTable<"chain_heads">[], column: "head" | "final") {
+    const rises = tables.flatMap(({ rows, data }) => {
+      const own: Peak["steps"] = [];
+      for (let row = 0; row < rows; row += 1) {
+        const height = data[column][row] ?? -1;
+        if (height > (own.at(-1)?.height ?? -1)) own.push({ atMs: (data.time_us[row] ?? 0) / 1000, height });
+      }
+      return own;
+    });
+    for (const step of rises.sort((one, other) => one.atMs - other.atMs))
+      if (step.height > (this.steps.at(-1)?.height ?? -1)) this.steps.push(step);
+  }
+
+  at(atMs: number): number {
+    return (
+      this.steps[firstIndex(this.steps.length, (index) => (this.steps[index]?.atMs ?? 0) > atMs) - 1]?.height ?? -1
+    );
+  }
+
+  /** Returns when a height was first reported, or infinity. */
+  reachedAtMs(height: number): number {
+    const index = firstIndex(this.steps.length, (one) => (this.steps[one]?.height ?? 0) >= height);
+    return this.steps[index]?.atMs ?? Number.POSITIVE_INFINITY;
+  }
+}
+
+/** The heights of one member over time. */
+export class Timeline {
+  readonly #table: ChainTable<"chain_heads">;
+  readonly #rows: number[] = [];
+
+  /** Splits the rows of one worker by the ordinal of the member. */
+  static of(table: ChainTable<"chain_heads">): (ordinal: number) => Timeline {
+    const timelines: Timeline[] = [];
+    const timelineOf = (ordinal: number): Timeline => (timelines[ordinal] ??= new Timeline(table));
+    for (let row = 0; row < table.rows; row += 1) timelineOf(table.data.member[row] ?? 0).#rows.push(row);
+    return timelineOf;
+  }
+
+  private constructor(table: ChainTable<"chain_heads">) {
+    this.#table = table;
+  }
+
+  get length(): number {
+    return this.#rows.length;
+  }
+
+  /** Before its first sighting, a member is silent. */
+  sighting(index: number): Sighting {
+    const [{ data, texts }, row = -1] = [this.#table, this.#rows[index]];
+    return {
+      atMs: (data.time_us[row] ?? 0) / 1000,
+      state: texts.state[data.state[row] ?? -1] ?? "silent",
+      head: data.head[row] ?? -1,
+      final: data.final[row] ?? -1,
+      problem: texts.problem[data.problem[row] ?? -1] ?? "",
+    };
+  }
+
+  at(atMs = Number.POSITIVE_INFINITY): Sighting {
+    const { time_us } = this.#table.data;
+    return this.sighting(firstIndex(this.length, (index) => (time_us[this.#rows[index] ?? 0] ?? 0) > atMs * 1000) - 1);
+  }
+}

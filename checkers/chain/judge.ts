@@ -1,0 +1,196 @@
+import { formatCount, formatMs, formatTenths, plural } from "../../analysis/report/format.ts";
+import { splitMetric } from "../../schema/metric-names.ts";
+import type { TextTable } from "../../schema/summary.ts";
+import { systemOf } from "../../schema/systems/index.ts";
+import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
+import { FinalBlocks } from "./agreement.ts";
+import { judgeCatchUp, type MemberProgress, type Network, progressOf } from "./catch-up.ts";
+import { Peak, Timeline } from "./heights.ts";
+import type { Observed } from "./read.ts";
+import { type ChainRun, type Findings, listOf, noFindings, podOf, timeOf } from "./run.ts";
+import { chainSection } from "./section.ts";
+import { Transactions } from "./transactions.ts";
+
+/** The share of the run's final heights that must have been compared. */
+const leastCompared = 0.9;
+const mostMemberRows = 12;
+const conformanceFix = "Check the `chain` section against one node with `orrery conformance`.";
+
+type Run = Pick<
+  AnalyzedRun<Observed | null>,
+  "spec" | "experiment" | "faults" | "measureFromMs" | "objectives" | "observations"
+>;
+
+/** Judges the agreement of the members, their progress, and the transactions. */
+export function judge({ experiment, observations, ...rest }: Run, settings: ChainRun["settings"]): BuiltInJudgement {
+  const workers = observations.filter((one) => one !== null);
+  const run: ChainRun = { ...rest, settings, workers, all: workers[0] as Observed };
+  const found = noFindings();
+  const misread = whyMisread(run);
+  if (misread !== undefined)
+    return { metrics: {}, unknown: [{ text: misread, fix: conformanceFix }], coverage: "", section: () => null };
+
+  const heights = workers.map(({ chain_heads }) => chain_heads);
+  const [heads, finals] = [new Peak(heights, "head"), new Peak(heights, "final")];
+  const timelineOf = Timeline.of(run.all.chain_heads);
+  const target = Math.max(...run.spec.endpoints.map(({ ordinal }) => timelineOf(ordinal).at(run.all.waitFromMs).final));
+  const network = { heads, finals, target };
+  const members = run.spec.endpoints.map((endpoint) =>
+    progressOf(run, endpoint, timelineOf(endpoint.ordinal), network),
+  );
+  const blocks = new FinalBlocks(run);
+  const transactions = new Transactions(run, blocks, finals);
+  blocks.judge(found);
+  judgeCatchUp(run, members, network, found);
+  transactions.judge(found, Object.keys(systemOf(experiment.network).times));
+  measurePace(run, network, transactions.lost > 0, found);
+  const reorgs = measureReorgs(run, found);
+  const coverage = judgeCoverage(run, blocks, members, network, found);
+
+  const tables = [membersTable(members, blocks), reorgs, transactions.lostTable].filter(({ rows }) => rows.length > 0);
+  const { reorg_depth: depth = 0, lost_transactions: lost, forked_heights: forked } = found.metrics;
+  const text = [
+    `${coverage}${forked === 0 ? ", without a fork" : ""}`,
+    ...(depth > 0 ? [`the deepest reorg replaced ${plural(depth, "block")}`] : []),
+    ...(lost === undefined
+      ? []
+      : [
+          `of ${plural(transactions.acknowledged, "acknowledged transaction")}, ${lost === 0 ? "none" : formatCount(lost)} ${lost > 1 ? "were" : "was"} lost`,
+        ]),
+  ].join("; ");
+  return {
+    ...found,
+    ...{ text, tables, coverage: `${coverage}.`, samples: transactions.samples },
+    explain: (metric) => (Number.isFinite(found.metrics[metric]) ? undefined : whyNoValue(metric, found)),
+    section: (summary) => chainSection(run, members, { ...found, text, tables }, summary),
+  };
+}
+
+/** Detects a `chain` section that does not read what it should. Its observations prove neither agreement nor a fork. */
+function whyMisread(run: ChainRun): string | undefined {
+  const { startHeight, chain_heads, chain_blocks } = run.all;
+  if (startHeight === null)
+    return `no member reported its height: ${chain_heads.texts.problem[0] ?? "none was asked"}.`;
+  const { rows, data, texts } = chain_blocks;
+  const heights = new Float64Array(texts.hash.length);
+  for (let row = 0; row < rows; row += 1) {
+    const [code = 0, height = 0] = [data.hash[row], data.height[row]];
+    heights[code] ||= height;
+    if (heights[code] !== height)
+      return `the blocks at heights ${heights[code]} and ${height} have the same hash, ${texts.hash[code]}, so chain.block does not return the hash of the requested block.`;
+  }
+  return undefined;
+}
+
+function whyNoValue(metric: string, { metrics }: Findings): string {
+  const { subject, percentile } = splitMetric(metric);
+  if (!(metric in metrics))
+    return subject === "block_time" ? "the measure phase had fewer than two new blocks" : "it could not be measured";
+  if (percentile !== undefined)
+    return `too many ${subject} failed or never became final for ${percentile} to have a value`;
+  return subject === "finality_gap" ? "the chain never finalized another block" : "a member did not catch up";
+}
+
+/** Measures the time between blocks. A gap that is open when the measure phase ends counts until it closes. */
+function measurePace(
+  run: ChainRun,
+  { heads, finals }: Network,
+  hasLost: boolean,
+  { metrics, warnings }: Findings,
+): void {
+  const [fromMs, toMs] = [run.measureFromMs, run.measureFromMs + run.spec.phases.measureMs];
+  const times = finals.steps.map(({ atMs }) => atMs).filter((atMs) => atMs > fromMs);
+  const within = [fromMs, ...times.filter((atMs) => atMs < toMs)];
+  const nextMs = times.find((atMs) => atMs >= toMs) ?? (hasLost ? Number.POSITIVE_INFINITY : toMs);
+  metrics.finality_gap = within.reduce((most, atMs, index) => Math.max(most, (within[index + 1] ?? nextMs) - atMs), 0);
+  if (nextMs === Number.POSITIVE_INFINITY) {
+    const text = `The chain finalized no block after height ${finals.at(toMs)}, at ${timeOf(run, within.at(-1) ?? fromMs)}, although transactions were waiting.`;
+    warnings.push({ text, fix: "To fail such runs, add an objective on finality_gap." });
+  }
+  const steps = heads.steps.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
+  const [first, last] = [steps[0], steps.at(-1)];
+  if (first && last && last !== first) metrics.block_time = (last.atMs - first.atMs) / (last.height - first.height);
+}
+
+/** Adds the metrics of reorgs, and returns the deepest ones. */
+function measureReorgs(run: ChainRun, { metrics }: Findings): TextTable {
+  const { data } = run.all.chain_reorgs;
+  const reorgs = Array.from(data.member, (member, row) => {
+    return {
+      member,
+      atMs: (data.time_us[row] ?? 0) / 1000,
+      height: data.height[row] ?? 0,
+      depth: data.depth[row] ?? 0,
+    };
+  }).sort((one, other) => other.depth - one.depth);
+  metrics.reorgs = Math.max(
+    0,
+    ...[...Map.groupBy(reorgs, ({ member }) => member).values()].map(({ length }) => length),
+  );
+  metrics.reorg_depth = reorgs[0]?.depth ?? 0;
+  const rows = reorgs
+    .slice(0, 5)
+    .map(({ member, atMs, height, depth }) => [podOf(run, member), timeOf(run, atMs), String(height), String(depth)]);
+  return { caption: "The deepest reorgs", heads: ["reorg at", "at:", "from height:", "depth:"], rows };
+}
+
+/** Adds a doubt if too few blocks were compared, and returns how many were. */
+function judgeCoverage(
+  run: ChainRun,
+  blocks: FinalBlocks,
+  members: readonly MemberProgress[],
+  { target }: Network,
+  found: Findings,
+): string {
+  const start = run.all.startHeight ?? 0;
+  const needed = Math.min(2, members.length);
+  const compared = blocks.heights.filter((height) => blocks.readers(height) >= needed);
+  const unread = Math.max(0, target - start) - compared.filter((height) => height > start && height <= target).length;
+  const problemOf = (some: readonly MemberProgress[]): string =>
+    some.flatMap(({ endpoint: { pod, ordinal } }) => {
+      const problem = run.all.blockProblems[ordinal];
+      return problem === undefined ? [] : `; the last error at ${pod} was for ${problem}`;
+    })[0] ?? "";
+  // A hash covers all earlier blocks, so one recent block of a member is enough.
+  const recent = compared.filter((height) => height >= target - (1 - leastCompared) * (target - start));
+  const isCaughtUp = ({ catchUpMs }: MemberProgress) => Number.isFinite(catchUpMs);
+  const unchecked = members.filter(
+    (member, place) => isCaughtUp(member) && !recent.some((height) => blocks.has(place, height)),
+  );
+  const text =
+    target < 1
+      ? "no member reported a final block."
+      : compared.length === 0 || unread > (1 - leastCompared) * (target - start)
+        ? `${formatCount(unread)} of the run's ${plural(target - start, "final height")} could not be compared${problemOf(members)}.`
+        : unchecked.length > 0
+          ? `no recent block of ${listOf(unchecked.map(({ endpoint }) => endpoint.pod))} could be compared${problemOf(unchecked)}.`
+          : undefined;
+  if (text !== undefined) found.unknown.push({ text, fix: `${conformanceFix} Members must keep recent blocks.` });
+  else if (target <= start)
+    found.warnings.push({
+      text: "The chain finalized no block during the load.",
+      fix: "Check `chain.head`, and read the members' logs.",
+    });
+  const readers = members.filter((_, place) => compared.some((height) => blocks.has(place, height))).length;
+  return `${plural(compared.length, "final height")} ${compared.length === 1 ? "was" : "were"} compared at ${plural(readers, "member")}`;
+}
+
+/** Lists all members of a small network, and the slowest ones of a large network. */
+function membersTable(members: readonly MemberProgress[], blocks: FinalBlocks): TextTable {
+  const rows = members.map((member, place) => ({ ...member, place }));
+  const isCut = rows.length > mostMemberRows;
+  if (isCut) rows.sort((one, other) => other.lag - one.lag);
+  return {
+    caption: isCut ? `The ${mostMemberRows} members with the largest lag` : "The chain at each member",
+    heads: ["chain at", "head:", "final:", "blocks read:", "largest lag:", "catch-up:"],
+    rows: rows
+      .slice(0, mostMemberRows)
+      .map(({ endpoint, timeline, lag, catchUpMs, place }) => [
+        endpoint.pod,
+        ...[timeline.at().head, timeline.at().final].map((height) => (height < 0 ? "–" : String(height))),
+        formatCount(blocks.heights.filter((height) => blocks.has(place, height)).length),
+        formatCount(lag),
+        Number.isFinite(catchUpMs) ? (catchUpMs === 0 ? formatMs(0) : formatTenths(catchUpMs)) : "never",
+      ]),
+  };
+}

@@ -1,0 +1,35 @@
+import { z } from "zod";
+import { readTable } from "../../analysis/results/columns.ts";
+import type { WorkerFiles } from "../checker.ts";
+import { type ColumnOf, chainTables, type TableName } from "./tables.ts";
+
+const watchEndSchema = z.strictObject({
+  /** The highest final height when the watch began, or null if no member ever reported a height. */
+  startHeight: z.int().nullable(),
+  /** The wait after the load, in ms since 1970. */
+  waitFromMs: z.number(),
+  endMs: z.number(),
+  isInterrupted: z.boolean(),
+  exampleTransaction: z.string().nullable(),
+  /** The last error for a block, by the ordinal of the member. */
+  blockProblems: z.record(z.string(), z.string()),
+});
+export type WatchEnd = z.output<typeof watchEndSchema>;
+
+export type ChainTable<Name extends TableName> = Awaited<ReturnType<typeof readTable<ColumnOf<Name>>>>;
+
+/** Everything that one worker observed. */
+export type Observed = WatchEnd & { readonly [Name in TableName]: ChainTable<Name> };
+
+/** Reads the files of one worker. Returns null if the run watched no chain. */
+export async function readObserved({ spec, result, read }: WorkerFiles): Promise<Observed | null> {
+  if (spec.chain === undefined) return null;
+  const observed: Record<string, unknown> = await read("worker.json", async () =>
+    watchEndSchema.parse(result.observations?.chain),
+  );
+  for (const [name, { columns }] of Object.entries(chainTables))
+    observed[name] = await read(`${name}.parquet`, (path) =>
+      readTable<ColumnOf<TableName>>(path, columns, result.worker),
+    );
+  return observed as Observed;
+}

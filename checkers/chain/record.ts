@@ -1,0 +1,92 @@
+import type { RunSpec } from "../../schema/run.ts";
+import { sleepUntil } from "../../workloads/core/clock.ts";
+import type { BlockReader } from "../../workloads/core/connector.ts";
+import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
+import { finishLimitMs, pollEveryMs } from "./checker.ts";
+import { MemberWatch, type WatchContext } from "./member-watch.ts";
+import type { WatchEnd } from "./read.ts";
+import { newChainLog } from "./rows.ts";
+import { normalized, TransactionWatch } from "./transaction-watch.ts";
+
+/** The blocks from before the run that are compared as well. */
+const earlierBlocks = 20;
+/** Workers other than the first only look for their own transactions. */
+const membersPerWorker = 3;
+/** The final blocks that are read again at the end, over all members. */
+const rereadBlocks = 400;
+
+/** Watches the members from before the load until they have caught up and the worker's transactions are final. */
+export function record(
+  { spec, index, clock, stop, over }: Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over">,
+  { depth, settleMs, operations }: NonNullable<RunSpec["chain"]>,
+  reader: BlockReader,
+): BuiltInRecorder {
+  const log = newChainLog(index);
+  const transactions = new TransactionWatch(log, (2 * spec.timeoutMs + 10_000) * 1000);
+  const [spellings, finalHashes] = [new Map<string, string>(), new Set<string>()];
+  const take: WatchContext["take"] = (height, block, isFinal) => {
+    const known = spellings.get(normalized(block.hash));
+    const hash = known ?? block.hash;
+    if (known === undefined) {
+      spellings.set(normalized(hash), hash);
+      transactions.block({ height, hash }, block.transactions, clock.nowUs());
+    }
+    if (isFinal) finalHashes.add(hash);
+    return hash;
+  };
+  const [pollsEnded, readsEnded] = [new AbortController(), new AbortController()];
+  const context = { reader, clock, depth, log, take, signal: AbortSignal.any([over, readsEnded.signal]) };
+  const count = spec.endpoints.length;
+  const members = spec.endpoints
+    .filter((_, place) => index === 0 || (place + index * membersPerWorker) % count < membersPerWorker)
+    .map((endpoint) => new MemberWatch(endpoint, context));
+  const highestFinal = (): number => Math.max(...members.map(({ final }) => final));
+  const intervalUs = pollEveryMs(count) * 1000;
+
+  let startHeight: number | null = null;
+  const follow = async (member: MemberWatch, place: number): Promise<void> => {
+    let atUs = clock.nowUs() + (place * intervalUs) / members.length;
+    while (!pollsEnded.signal.aborted && !over.aborted) {
+      await sleepUntil(clock, atUs);
+      atUs = clock.nowUs() + intervalUs;
+      await member.poll();
+      if (startHeight !== null || members.some(({ state }) => state === undefined) || member.head < 0) continue;
+      startHeight = Math.max(0, highestFinal());
+      for (const one of members) one.readFrom(Math.max(1, startHeight - earlierBlocks));
+    }
+  };
+  const following = Promise.all(members.map(follow));
+
+  let waitFromUs = 0;
+  return {
+    completed: (operation) => operations.includes(operation.operation) && transactions.completed(operation),
+    ...(index === 0 && {
+      progress: () => ({ heights: members.map(({ state, head }) => (state === "ok" ? head : null)) }),
+    }),
+    afterLoad: async () => {
+      waitFromUs = clock.nowUs();
+      const target = highestFinal();
+      const isSettled = (): boolean =>
+        members.every(({ state, final }) => state === "ok" && final >= target) && transactions.areAllIn(finalHashes);
+      do await sleepUntil(clock, clock.nowUs() + intervalUs, stop);
+      while (!stop.aborted && clock.nowUs() < waitFromUs + settleMs * 1000 && !isSettled());
+    },
+    finish: async () => {
+      const endUs = clock.nowUs();
+      pollsEnded.abort();
+      const cancel = clock.schedule(endUs + (stop.aborted ? 0 : finishLimitMs * 1000), () => readsEnded.abort());
+      await following;
+      await Promise.all(members.map((member) => member.finish(Math.max(5, rereadBlocks / members.length))));
+      cancel();
+      const observations: WatchEnd = {
+        ...{ startHeight, waitFromMs: waitFromUs / 1000, endMs: endUs / 1000, isInterrupted: stop.aborted },
+        exampleTransaction: transactions.example ?? null,
+        blockProblems: Object.fromEntries(
+          members.flatMap((one) => (one.blockProblem ? [[one.endpoint.ordinal, one.blockProblem]] : [])),
+        ),
+      };
+      const files = Object.entries(log).map(([name, rows]) => [`${name}.parquet`, (path: string) => rows.write(path)]);
+      return { observations, files: Object.fromEntries(files) };
+    },
+  };
+}

@@ -1,0 +1,56 @@
+const column = <const Name extends string, const Type extends "STRING" | "INT32" | "INT64">(
+  name: Name,
+  type: Type,
+  description: string,
+  nullable = false,
+) => ({ name, type, description, nullable });
+
+const worker = column("worker", "INT32", "index of the worker; worker 0 watches all members, the others three each");
+const member = column("member", "INT32", "ordinal of the member");
+const time = column("time_us", "INT64", "when the answer arrived");
+const height = column("height", "INT64", "height of the block");
+const hash = column("hash", "STRING", "hash of the block");
+const id = column("id", "STRING", "the transaction as it appears in blocks, shortened if long; null if unknown", true);
+
+/** The raw observations of a chain, one parquet file each. */
+export const chainTables = {
+  chain_heads: {
+    description: "One row for each change of a member's height, or of whether the member answers.",
+    columns: [
+      ...[worker, member, time],
+      column("state", "STRING", "ok, silent (no answer) or unreadable"),
+      column("head", "INT64", "last known height of the latest block; -1 if none"),
+      column("final", "INT64", "last known height of the latest final block; -1 if none"),
+      column("problem", "STRING", "the error, if the state is not ok", true),
+    ],
+  },
+  chain_blocks: {
+    description: "One row for each block that a member returned, and another when it became final or was replaced.",
+    columns: [worker, member, time, height, hash, column("final", "INT32", "1 if the block was final at that member")],
+  },
+  chain_reorgs: {
+    description: "One row for each time that a member replaced its latest blocks.",
+    columns: [
+      ...[worker, member, time],
+      column("height", "INT64", "lowest height that was replaced"),
+      column("depth", "INT64", "number of blocks that were replaced"),
+    ],
+  },
+  chain_transactions: {
+    description: "One row for each operation that submits a transaction.",
+    columns: [
+      ...[worker, id],
+      column("operation", "STRING", "name of the operation"),
+      column("member", "INT32", "ordinal of the member that it was sent to, or -1"),
+      column("intended_us", "INT64", "when it was due"),
+      column("acknowledged", "INT32", "1 if the operation succeeded"),
+    ],
+  },
+  chain_inclusions: {
+    description: "One row for each time that one of these transactions appears in a block, on any branch.",
+    columns: [worker, id, height, hash],
+  },
+} as const;
+
+export type TableName = keyof typeof chainTables;
+export type ColumnOf<Name extends TableName> = (typeof chainTables)[Name]["columns"][number];

@@ -1,0 +1,79 @@
+import { hash as digest } from "node:crypto";
+import type { Completed } from "../../workloads/core/load.ts";
+import type { ChainLog } from "./rows.ts";
+
+const longestId = 100;
+
+/** Hex strings are the same in upper and lower case, and with or without 0x. */
+export const normalized = (text: string): string =>
+  /^(0x)?[\da-f]{16,}$/i.test(text) ? text.toLowerCase().replace(/^0x/, "") : text;
+
+function idOf(transaction: string): string {
+  const id = normalized(transaction);
+  return id.length <= longestId ? id : `${id.slice(0, 60)}…${digest("sha1", id, "base64url")}`;
+}
+
+type Block = { readonly height: number; readonly hash: string };
+
+/** Finds the transactions of one worker in the blocks. A block can arrive before the answer that names its transaction. */
+export class TransactionWatch {
+  /** A transaction of some block, which shows the user what `transaction` has to produce. */
+  example: string | undefined;
+  readonly #log: ChainLog;
+  readonly #keepUs: number;
+  /** The hashes of the blocks that contain each of the worker's transactions. */
+  readonly #own = new Map<string, string[]>();
+  readonly #pending = new Set<string>();
+  /** The contents of recent blocks that no operation has claimed, oldest first. */
+  readonly #unclaimed = new Map<string, { readonly atUs: number; readonly blocks: Block[] }>();
+
+  /** @param keepUs The longest time between a block and the end of an operation whose transaction it contains. */
+  constructor(log: ChainLog, keepUs: number) {
+    this.#log = log;
+    this.#keepUs = keepUs;
+  }
+
+  completed({ operation, intendedUs, outcome: { transaction, ok, endpoint } }: Completed): void {
+    const id = transaction === undefined ? null : idOf(transaction);
+    this.#log.chain_transactions.add({
+      id,
+      operation,
+      member: endpoint,
+      intended_us: intendedUs,
+      acknowledged: Number(ok),
+    });
+    if (id === null) return;
+    if (ok) this.#pending.add(id);
+    if (!this.#own.has(id)) this.#own.set(id, []);
+    for (const block of this.#unclaimed.get(id)?.blocks ?? []) this.#include(id, block);
+    this.#unclaimed.delete(id);
+  }
+
+  /** Receives each distinct block once. */
+  block(block: Block, transactions: readonly string[], atUs: number): void {
+    this.example = transactions[0]?.slice(0, longestId) ?? this.example;
+    for (const [id, unclaimed] of this.#unclaimed) {
+      if (unclaimed.atUs > atUs - this.#keepUs) break;
+      this.#unclaimed.delete(id);
+    }
+    for (const id of transactions.map(idOf)) {
+      if (this.#own.has(id)) this.#include(id, block);
+      else if (this.#unclaimed.has(id)) this.#unclaimed.get(id)?.blocks.push(block);
+      else this.#unclaimed.set(id, { atUs, blocks: [block] });
+    }
+  }
+
+  /** Returns true if every acknowledged transaction is in one of these blocks. */
+  areAllIn(finalHashes: ReadonlySet<string>): boolean {
+    for (const id of this.#pending) {
+      if (!this.#own.get(id)?.some((hash) => finalHashes.has(hash))) return false;
+      this.#pending.delete(id);
+    }
+    return true;
+  }
+
+  #include(id: string, block: Block): void {
+    this.#own.get(id)?.push(block.hash);
+    this.#log.chain_inclusions.add({ id, ...block });
+  }
+}
