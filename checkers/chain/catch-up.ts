@@ -60,13 +60,19 @@ export function progressOf(run: ChainRun, endpoint: Endpoint, timeline: Timeline
   }
   caughtUp(run.all.endMs);
   const last = timeline.at();
+  // A member that stopped answering after it had reached the target was waited for to the end.
   const hasLeft =
     last.state !== "ok" && last.atMs <= run.all.waitFromMs && last.final < network.finals.at(run.all.endMs);
   return { endpoint, timeline, lag, catchUpMs: last.final < target || hasLeft ? never : catchUpMs };
 }
 
 /** Adds the members that did not catch up to the findings: as a violation if that is certain, and otherwise as a doubt. */
-export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], { finals }: Network, found: Findings) {
+export function judgeCatchUp(
+  run: ChainRun,
+  members: readonly MemberProgress[],
+  { finals, target }: Network,
+  found: Findings,
+) {
   const { endMs, waitFromMs } = run.all;
   const isAnyAnswering = members.some(({ timeline, catchUpMs }) => catchUpMs < never && timeline.at().state === "ok");
   const stuck = members.filter(({ endpoint, timeline, catchUpMs }) => {
@@ -78,9 +84,10 @@ export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], 
       return false;
     }
     const gained = last.final - timeline.at(middleMs).final;
+    const isUnreadable = last.state === "unreadable" || (last.state === "no-final" && last.head >= target);
     const why =
       whyNotWaited(run, releasesOf(run.faults, ordinal)) ??
-      (last.state === "unreadable" ? `its answer could not be read: ${last.problem}` : undefined) ??
+      (isUnreadable ? `its answer could not be read: ${last.problem}` : undefined) ??
       (isAnyAnswering ? undefined : "no member that was up to date answered at the end") ??
       (last.state === "ok" && gained > finals.at(endMs) - finals.at(middleMs) ? "it was still catching up" : undefined);
     const fix = "If the member only needs more time, increase network.chain.settle; otherwise read its log.";
@@ -98,7 +105,7 @@ export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], 
   const [first] = stuck;
   if (first === undefined) return;
   const last = first.timeline.at();
-  const where = last.state === "ok" ? `was at final height ${Math.max(0, last.final)}` : "did not answer";
+  const where = last.state === "silent" ? "did not answer" : `was at final height ${Math.max(0, last.final)}`;
   const cause = `${listOf(stuck.map(({ endpoint }) => endpoint.pod))} never caught up`;
   const rows = stuck.slice(0, 10).map(({ endpoint, timeline }) => {
     const { head, final, atMs, problem } = timeline.at();

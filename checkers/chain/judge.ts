@@ -33,8 +33,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   const heights = workers.map(({ chain_heads }) => chain_heads);
   const [heads, finals] = [new Peak(heights, "head"), new Peak(heights, "final")];
   const timelineOf = Timeline.of(run.all.chain_heads);
-  const target = Math.max(...run.spec.endpoints.map(({ ordinal }) => timelineOf(ordinal).at(run.all.waitFromMs).final));
-  const network = { heads, finals, target };
+  const network = { heads, finals, target: run.all.target };
   const members = run.spec.endpoints.map((endpoint) =>
     progressOf(run, endpoint, timelineOf(endpoint.ordinal), network),
   );

@@ -34,7 +34,7 @@ export class MemberWatch {
   readonly endpoint: Endpoint;
   head = -1;
   final = -1;
-  state: "ok" | "silent" | "unreadable" | undefined;
+  state: "ok" | "silent" | "unreadable" | "no-final" | undefined;
   /** The last error for a block. */
   blockProblem: string | undefined;
   readonly #context: WatchContext;
@@ -65,19 +65,19 @@ export class MemberWatch {
   async poll(): Promise<void> {
     const { reader, depth, clock, log } = this.#context;
     const { state, head, final } = this;
-    let failure: { readonly error: unknown } | undefined;
+    let failure: { readonly error: unknown; readonly state: MemberWatch["state"] } | undefined;
     try {
       const reported = await reader.final?.(this.endpoint).catch((error: unknown) => {
         if (!(error instanceof UnreadableAnswer)) throw error;
-        failure = { error }; // some chains return an error until their first block is final
+        failure = { error, state: "no-final" }; // some chains return an error until their first block is final
         return final;
       });
       this.head = await reader.head(this.endpoint);
       this.final = Math.max(-1, Math.min(reported ?? this.head - depth, this.head));
     } catch (error) {
-      failure = { error };
+      failure = { error, state: error instanceof UnreadableAnswer ? "unreadable" : "silent" };
     }
-    this.state = failure === undefined ? "ok" : failure.error instanceof UnreadableAnswer ? "unreadable" : "silent";
+    this.state = failure?.state ?? "ok";
     if (state !== this.state || head !== this.head || final !== this.final) {
       const problem = failure === undefined ? null : messageOf(failure.error).slice(0, 300);
       const seen = { state: this.state, head: this.head, final: this.final, problem };
@@ -125,18 +125,21 @@ export class MemberWatch {
   /** Reads blocks downward until one is unchanged. If a block cannot be read, returns the height that remains to be verified. */
   async #walkDown(from: number, base: number): Promise<number | undefined> {
     const tip = base + this.#hashes.length - 1;
-    let lowestReplaced: number | undefined;
+    const isFromHead = from === this.head;
+    const replaced: number[] = [];
     let height = from;
     let result = "new";
     for (; height >= base && result !== "same" && result !== "failed"; height -= 1) {
       result = this.#canRead ? await this.#read(height, base) : "failed";
-      if (result === "replaced") lowestReplaced = height;
+      if (result === "replaced") replaced.push(height);
     }
-    if (lowestReplaced !== undefined) {
+    const [highest, lowest] = [replaced[0], replaced.at(-1)];
+    if (highest !== undefined && lowest !== undefined) {
+      // If the new branch is shorter, the blocks above its head were replaced as well.
+      const dropped = isFromHead ? this.#hashes.splice(from - base + 1).length : 0;
       const { log, clock } = this.#context;
-      const reorg = { height: lowestReplaced, depth: tip - lowestReplaced + 1 };
+      const reorg = { height: lowest, depth: highest - lowest + 1 + dropped };
       log.chain_reorgs.add({ member: this.endpoint.ordinal, time_us: clock.nowUs(), ...reorg });
-      this.#hashes.length = Math.min(this.#hashes.length, from - base + 1); // higher blocks are on the old branch
     }
     return result === "failed" ? Math.min(height + 1, tip) : undefined;
   }

@@ -6,6 +6,8 @@ import { type ColumnOf, chainTables, type TableName } from "./tables.ts";
 const watchEndSchema = z.strictObject({
   /** The highest final height when the watch began, or null if no member ever reported a height. */
   startHeight: z.int().nullable(),
+  /** The highest final height when the load ended, which every member must reach. */
+  target: z.int(),
   /** The wait after the load, in ms since 1970. */
   waitFromMs: z.number(),
   endMs: z.number(),

@@ -57,15 +57,15 @@ export function record(
   };
   const following = Promise.all(members.map(follow));
 
-  let waitFromUs = 0;
+  let [waitFromUs, target] = [0, -1];
   return {
     completed: (operation) => operations.includes(operation.operation) && transactions.completed(operation),
     ...(index === 0 && {
-      progress: () => ({ heights: members.map(({ state, head }) => (state === "ok" ? head : null)) }),
+      progress: () => ({ heights: members.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)) }),
     }),
     afterLoad: async () => {
       waitFromUs = clock.nowUs();
-      const target = highestFinal();
+      target = highestFinal();
       const isSettled = (): boolean =>
         members.every(({ state, final }) => state === "ok" && final >= target) && transactions.areAllIn(finalHashes);
       do await sleepUntil(clock, clock.nowUs() + intervalUs, stop);
@@ -79,7 +79,7 @@ export function record(
       await Promise.all(members.map((member) => member.finish(Math.max(5, rereadBlocks / members.length))));
       cancel();
       const observations: WatchEnd = {
-        ...{ startHeight, waitFromMs: waitFromUs / 1000, endMs: endUs / 1000, isInterrupted: stop.aborted },
+        ...{ startHeight, target, waitFromMs: waitFromUs / 1000, endMs: endUs / 1000, isInterrupted: stop.aborted },
         exampleTransaction: transactions.example ?? null,
         blockProblems: Object.fromEntries(
           members.flatMap((one) => (one.blockProblem ? [[one.endpoint.ordinal, one.blockProblem]] : [])),

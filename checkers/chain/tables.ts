@@ -18,7 +18,11 @@ export const chainTables = {
     description: "One row for each change of a member's height, or of whether the member answers.",
     columns: [
       ...[worker, member, time],
-      column("state", "STRING", "ok, silent (no answer) or unreadable"),
+      column(
+        "state",
+        "STRING",
+        "ok, silent (no answer), unreadable, or no-final (only the final height is unreadable)",
+      ),
       column("head", "INT64", "last known height of the latest block; -1 if none"),
       column("final", "INT64", "last known height of the latest final block; -1 if none"),
       column("problem", "STRING", "the error, if the state is not ok", true),

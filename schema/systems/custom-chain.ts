@@ -79,11 +79,9 @@ export const chainRequests = z.object({
 });
 export type ChainRequests = z.output<typeof chainRequests>;
 
-export const chainSchema = z
-  .strictObject({ ...chainRequests.shape, settle: settleSchema.optional() })
-  .meta({
-    description: "How to read blocks from a member. With this section, every run compares the members' chains.",
-  });
+export const chainSchema = z.strictObject({ ...chainRequests.shape, settle: settleSchema.optional() }).meta({
+  description: "How to read blocks from a member. With this section, every run compares the members' chains.",
+});
 
 /** Returns the requests of a `chain` section with their paths. */
 export const chainRequestsIn = (chain: ChainRequests | undefined) =>

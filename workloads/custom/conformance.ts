@@ -7,6 +7,7 @@ import { type CheckServer, checkRules } from "../core/conformance.ts";
 import type { Answer } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
 import { type AskOnce, compileAskOnce } from "./ask.ts";
+import { chainRules } from "./chain-rules.ts";
 import { compileMeaning, isRedirect, statusText } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
 import { secretHeaderValues } from "./requests.ts";
@@ -73,6 +74,8 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
     };
   }
   if (readers.length > 0) rules["a key that was never written has no value"] = () => expectRead(randomUUID(), null);
+  const sendOnce = (operation: Operation, values: Parameters<AskOnce>[1]) =>
+    withLimit(operation, limitMs)(endpoint, values);
   for (const { name, operation, attempt } of tries) {
     const key = randomUUID();
     if (operation.writes) {
@@ -92,6 +95,7 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
       rules[`${name} succeeds`] = async () => void (await attempt(key, "tried"));
     }
   }
+  Object.assign(rules, chainRules(here, endpoint, sendOnce));
   return checkRules(rules, endpoint, progress);
 };
 

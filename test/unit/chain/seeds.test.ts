@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { healthyChain, judgeSimulated, randomOf, type SimulatedChain } from "./simulated-chain.ts";
+import { healthyChain, judgeSimulated, randomOf, type SimulatedChain } from "../../support/simulated-chain.ts";
 
 const seeds = Array.from({ length: 200 }, (_, seed) => seed);
 const limitMs = 300_000;

@@ -1,17 +1,17 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { judge } from "../../../checkers/chain/judge.ts";
-import { readObserved } from "../../../checkers/chain/read.ts";
-import { record } from "../../../checkers/chain/record.ts";
-import type { BuiltInJudgement, BuiltInRecording, WorkerFiles } from "../../../checkers/checker.ts";
-import type { Experiment } from "../../../schema/experiment.ts";
-import type { Objective } from "../../../schema/objectives.ts";
-import type { FaultEvidence, RunSpec } from "../../../schema/run.ts";
-import { sleepUntil } from "../../../workloads/core/clock.ts";
-import { type BlockReader, UnreadableAnswer } from "../../../workloads/core/connector.ts";
-import { uniformRandom } from "../../support/random.ts";
-import { VirtualClock } from "../workloads/support/virtual-clock.ts";
+import { judge } from "../../checkers/chain/judge.ts";
+import { readObserved } from "../../checkers/chain/read.ts";
+import { record } from "../../checkers/chain/record.ts";
+import type { BuiltInJudgement, BuiltInRecording, WorkerFiles } from "../../checkers/checker.ts";
+import type { Experiment } from "../../schema/experiment.ts";
+import type { Objective } from "../../schema/objectives.ts";
+import type { FaultEvidence, RunSpec } from "../../schema/run.ts";
+import { sleepUntil } from "../../workloads/core/clock.ts";
+import { type BlockReader, UnreadableAnswer } from "../../workloads/core/connector.ts";
+import { VirtualClock } from "../unit/workloads/support/virtual-clock.ts";
+import { uniformRandom } from "./random.ts";
 
 export const [loadFromMs, loadToMs, settleMs] = [1_000, 13_000, 30_000];
 
@@ -163,7 +163,11 @@ export const specOf = (members: number, depth: number) =>
     chain: { depth, settleMs, operations: ["send"] },
   }) as RunSpec & { readonly chain: NonNullable<RunSpec["chain"]> };
 
-async function judgeRecordings(spec: ReturnType<typeof specOf>, recordings: BuiltInRecording[], chain: SimulatedChain) {
+export async function judgeRecordings(
+  spec: ReturnType<typeof specOf>,
+  recordings: BuiltInRecording[],
+  chain: SimulatedChain,
+) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-chain-"));
   try {
     const observations = [];

@@ -1,0 +1,211 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import { describe, expect, type TestContext, test } from "vitest";
+import { planRun } from "../../../components/workload/run-spec.ts";
+import { parseExperiment } from "../../../schema/load.ts";
+import { runSpecSchema } from "../../../schema/run.ts";
+import { UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { seededRandom } from "../../../workloads/core/random.ts";
+import { checkServer } from "../../../workloads/custom/conformance.ts";
+import { blocks, connect } from "../../../workloads/custom/connector.ts";
+import { blocks as quorumBlocks } from "../../../workloads/quorum/connector.ts";
+import { stubChain, stubSection } from "../../support/stub-chain.ts";
+
+const endpointAt = (url: string, ordinal = 0) => ({ group: "member", ordinal, pod: `member-${ordinal}`, url });
+
+/** Plans a run, and passes its specification through JSON as a driver receives it. */
+function specOf(network: object, rest: object = {}, endpoints = [endpointAt("http://127.0.0.1:1")]) {
+  const workload = { operations: { send: 1 }, arrival: { rate: "50/s" }, phases: { measure: "30s" } };
+  const written = { schema: "orrery/v1", name: "test", network, workload, ...rest };
+  const { experiment } = parseExperiment(JSON.stringify(written), "test.yaml");
+  const planned = planRun(experiment, "run-1", {
+    namespace: "n",
+    endpoints,
+    podSelector: {},
+    conductorUrl: "http://c",
+  });
+  const spec = runSpecSchema.parse(JSON.parse(JSON.stringify(planned)));
+  return { ...spec, parameters: { ...spec.parameters, ports: {} } };
+}
+const custom = (changes: object = {}) => ({
+  system: "custom",
+  image: "node",
+  ports: { rpc: 80 },
+  ...stubSection,
+  ...changes,
+});
+const withChain = (changes: object, more: object = {}) =>
+  custom({ chain: { ...stubSection.chain, ...changes }, ...more });
+
+/** Starts a JSON-RPC server. An undefined result closes the connection. */
+async function rpcServer({ onTestFinished }: TestContext, resultOf: (method: string, params: unknown[]) => unknown) {
+  const server = createServer(async (request, response) => {
+    if (request.method === "GET") return response.end();
+    const { method, params } = (await json(request)) as { method: string; params: unknown[] };
+    const result = resultOf(method, params);
+    return result === undefined ? response.destroy() : response.end(JSON.stringify({ jsonrpc: "2.0", id: 1, result }));
+  });
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return endpointAt(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+}
+const call = (method: string, ...params: unknown[]) => ({ post: "/", json: { jsonrpc: "2.0", id: 1, method, params } });
+const context = { sequence: 1, random: seededRandom(1, 1), headers: {}, remainingMs: () => 5_000 };
+
+describe("reading a chain", () => {
+  test.for([
+    [26, 26],
+    ["26", 26],
+    ["0x1A", 26],
+  ])("the height %j is %i", async ([height, expected], t) => {
+    const node = await rpcServer(t, () => height);
+    const reader = blocks(specOf(withChain({ head: { ...call("height"), height: "json.result" } })).parameters);
+    expect(await reader?.head(node)).toBe(expected);
+  });
+
+  test.for([[null], [""], [-1], [1.5], ["1a"], [[3]], [true]])("%j is not a height", async ([height], t) => {
+    const node = await rpcServer(t, () => height);
+    const reader = blocks(specOf(withChain({ head: { ...call("height"), height: "json.result" } })).parameters);
+    await expect(reader?.head(node)).rejects.toThrow(UnreadableAnswer);
+  });
+
+  test("a height is written as a number, a string or hex, and expressions can calculate with strings", async (t) => {
+    const node = await rpcServer(t, (method, params) => (method === "block" ? JSON.stringify(params) : "0x10"));
+    const block = { ...call("block", "{height}", "{string(height)}", "{height.hex()}"), hash: "json.result" };
+    const final = { ...call("height"), height: "json.result.number() - 2" };
+    const reader = blocks(specOf(withChain({ block, final }, { operations: { send: { get: "/" } } })).parameters);
+    expect(await reader?.block(node, 26)).toEqual({ hash: '[26,"26","0x1a"]', transactions: [] });
+    expect(await reader?.final?.(node)).toBe(14);
+  });
+
+  test("every request can be a function of the connector", async () => {
+    const connector = `export const connect = () => ({
+      head: () => 7,
+      block: ({ height }) => (height < 3 ? null : { hash: "h" + height, extrinsics: ["x"] }),
+    });`;
+    const head = { call: "head", height: "body" };
+    const block = { call: "block", hash: "json.hash", transactions: "json.extrinsics" };
+    const {
+      parameters,
+      endpoints: [node = expect.fail()],
+    } = specOf(withChain({ head, block, final: head }, { connector }));
+    const reader = blocks(parameters);
+    expect([await reader?.head(node), await reader?.final?.(node)]).toEqual([7, 7]);
+    expect(await reader?.block(node, 5)).toEqual({ hash: "h5", transactions: ["x"] });
+    await expect(reader?.block(node, 2)).rejects.toThrow(UnreadableAnswer);
+  });
+
+  test("quorum reads Ethereum's blocks, and a block that a node lacks is unreadable", async (t) => {
+    const node = await rpcServer(t, (method, [height]) =>
+      method === "eth_blockNumber" ? "0xff" : height === "0xff" ? { hash: "0xab", transactions: ["0xcd"] } : null,
+    );
+    const reader = quorumBlocks();
+    expect(await reader.block(node, await reader.head(node))).toEqual({ hash: "0xab", transactions: ["0xcd"] });
+    await expect(reader.block(node, 256)).rejects.toThrow(UnreadableAnswer);
+  });
+
+  test.each([
+    [{ consensus: "qbft" }, 0],
+    [{ consensus: "raft", nodes: 3 }, 0],
+    [{ consensus: "clique", nodes: 7, validators: 5 }, 5],
+    [{ consensus: "clique", chain: { final: { depth: 2 } } }, 2],
+  ])("in quorum with %j, blocks are final at depth %i", (section, depth) => {
+    const workload = { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases: { measure: "30s" } };
+    const operations = ["transfer", "contract_call", "private_transfer", "deploy"];
+    expect(specOf({ system: "quorum", ...section }, { workload }).chain).toEqual({
+      depth,
+      settleMs: 60_000,
+      operations,
+    });
+  });
+});
+
+describe("a transaction", () => {
+  const send = async (t: TestContext, transaction: string, resultOf: () => unknown) => {
+    const nodes = [await rpcServer(t, resultOf), { ...(await rpcServer(t, resultOf)), ordinal: 1 }];
+    const operations = { send: { ...call("send", "{key}", "{value}"), writes: true, transaction } };
+    const connector = await connect(specOf(custom({ operations }), {}, nodes), { worker: 0 });
+    t.onTestFinished(() => connector.close());
+    return await connector.operations.send?.(context);
+  };
+
+  test("can take its id from the answer", async (t) => {
+    expect(await send(t, "json.result", () => "0xabc")).toMatchObject({ ok: true, transaction: "0xabc" });
+  });
+
+  test("fails if it is acknowledged without an id", async (t) => {
+    expect(await send(t, "json.result.hash", () => ({}))).toMatchObject({ ok: false, code: "unexpected_answer" });
+  });
+
+  test("is sent once, and keeps its id when the answer is lost", async (t) => {
+    let received = 0;
+    const outcome = await send(t, "'tx-' + key", () => {
+      received += 1;
+    });
+    expect(outcome).toMatchObject({ ok: false, transaction: expect.stringMatching(/^tx-w0-/) });
+    expect(received).toBe(1);
+  });
+});
+
+describe("an experiment is refused if it has", () => {
+  const objectives = (metric: string) => ({ objectives: [{ metric, max: metric.includes(".") ? "5s" : 0 }] });
+  test.each<[string, object, object, RegExp]>([
+    [
+      "a block request without the height",
+      withChain({ block: { get: "/block", hash: "body" } }),
+      {},
+      /must contain \{height\}/,
+    ],
+    ["no rule for finality", withChain({ final: undefined }), {}, /network\.chain\.final/],
+    ["a transaction without a chain", custom({ chain: undefined }), {}, /cannot be looked up/],
+    ["a call without a connector", withChain({ head: { call: "head", height: "body" } }), {}, /chain\.head\.call/],
+    [
+      "lost_transactions without a transaction",
+      custom({ operations: { send: { get: "/" } } }),
+      objectives("lost_transactions"),
+      /needs an operation that submits/,
+    ],
+    [
+      "finality of an operation that is no transaction",
+      custom({ operations: { send: { get: "/" } } }),
+      objectives("send.finality.p50"),
+      /send\.finality\.p50/,
+    ],
+    ["the lag of a member that does not exist", custom(), objectives("catch_up_time.7"), /member 7/],
+  ])("%s", (_, network, rest, message) => {
+    expect(() => specOf(network, rest)).toThrow(message);
+  });
+});
+
+describe("conformance", () => {
+  const problems = async ({ onTestFinished }: TestContext, network: object) => {
+    const { endpoints, close } = await stubChain(1, 50);
+    onTestFinished(close);
+    const findings = await checkServer(endpoints[0]?.url ?? "", undefined, specOf(network).parameters);
+    return findings.flatMap(({ rule, problem }) => (problem === undefined ? [] : `${rule}: ${problem}`));
+  };
+
+  test("accepts a correct section", async (t) => {
+    expect(await problems(t, custom())).toEqual([]);
+  });
+
+  test("shows both spellings of a transaction that does not match", async (t) => {
+    const operations = { send: { ...stubSection.operations.send, transaction: "'raw ' + key" } };
+    expect(await problems(t, custom({ operations }))).toEqual([
+      expect.stringMatching(
+        /^the transaction of send appears in a block: `transaction` gives raw \S+, but the new blocks have \w{40}/,
+      ),
+    ]);
+  });
+
+  test("finds a hash that does not depend on the block, and a height that is not in the answer", async (t) => {
+    const block = { ...stubSection.chain.block, hash: "json.jsonrpc" };
+    const final = { get: "/status", height: "json.result.finalized" };
+    expect(await problems(t, withChain({ block, final }))).toEqual([
+      expect.stringMatching(/own hash: heights \d+ and \d+ both give 2\.0$/),
+      expect.stringMatching(/^chain\.final .*"json\.result\.finalized" cannot be found/),
+    ]);
+  });
+});
