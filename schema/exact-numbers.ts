@@ -12,7 +12,7 @@ const reviveInteger: Reviver = (_, value, { source = "" } = {}) =>
 
 /** Like `JSON.parse`, but integers beyond 2^53 become bigints. The slow reviver runs only if the text can contain one. */
 export const parseExactJson = (text: string): unknown =>
-  /\d{16}/.test(text) ? JSON.parse(text, reviveInteger) : JSON.parse(text);
+  /(?:^|[\s:,[-])\d{16}/.test(text) ? JSON.parse(text, reviveInteger) : JSON.parse(text);
 
 /** Like `JSON.stringify`, but writes bigints as numbers. */
 export const stringifyExactJson = (value: unknown, indent?: number): string =>

@@ -32,13 +32,20 @@ async function watch(seconds: number): Promise<void> {
 async function judge(members: number, heights: number): Promise<void> {
   const log = newChainLog(0);
   for (let height = 1; height <= heights; height += 1) {
-    const [hash, time_us] = [digest("sha256", String(height)), height * 1e6];
+    const hash = digest("sha256", String(height));
     for (let member = 0; member < members; member += 1) {
+      const time_us = height * 1e6 + member * 1_013;
       log.chain_heads.add({ member, time_us, state: "ok", head: height, final: height, problem: null });
       log.chain_blocks.add({ member, time_us, height, hash, final: 1 });
     }
     for (const id of [`a${hash}`, `b${hash}`]) {
-      log.chain_transactions.add({ id, operation: "send", member: 0, intended_us: time_us - 5e5, acknowledged: 1 });
+      log.chain_transactions.add({
+        id,
+        operation: "send",
+        member: 0,
+        intended_us: height * 1e6 - 5e5,
+        acknowledged: 1,
+      });
       log.chain_inclusions.add({ id, height, hash });
     }
   }
@@ -59,5 +66,6 @@ if (process.argv[2] === "serve") {
   process.once("disconnect", close).send?.(endpoints);
 } else {
   await watch(20);
-  for (const members of [4, 100]) await judge(members, 100_000);
+  await judge(4, 100_000);
+  await judge(100, 10_000);
 }

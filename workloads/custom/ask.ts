@@ -35,15 +35,25 @@ export function compileAskOnce(
   const dispatcher = new Agent({ connections: 4, pipelining: 1, connect: connectWithin(limitMs) });
   return async (endpoint, values) => {
     const { method, path, headers = {}, body } = makeRequest({ ...values, height: BigInt(values.height ?? 0) });
-    const answer = await request(new URL(path, atPort(endpoint, port)), {
-      method,
-      headers,
-      ...(typeof body === "function" ? { body: body() } : {}),
-      dispatcher,
-      signal: AbortSignal.timeout(limitMs),
-    });
-    const { location } = answer.headers;
-    const redirect = typeof location === "string" && { location };
-    return { kind: "answer", status: answer.statusCode, body: await answer.body.text(), ...redirect };
+    // AbortSignal.timeout would create an error for every request, also after its answer.
+    const late = new AbortController();
+    const timer = setTimeout(
+      () => late.abort(new DOMException(`no answer within ${limitMs} ms`, "TimeoutError")),
+      limitMs,
+    );
+    try {
+      const answer = await request(new URL(path, atPort(endpoint, port)), {
+        method,
+        headers,
+        ...(typeof body === "function" ? { body: body() } : {}),
+        dispatcher,
+        signal: late.signal,
+      });
+      const { location } = answer.headers;
+      const redirect = typeof location === "string" && { location };
+      return { kind: "answer", status: answer.statusCode, body: await answer.body.text(), ...redirect };
+    } finally {
+      clearTimeout(timer);
+    }
   };
 }
