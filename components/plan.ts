@@ -2,7 +2,7 @@ import type { LoadedExperiment } from "../schema/load.ts";
 import type { TargetTraits } from "./cluster-target.ts";
 import { hasPages, imagesOf } from "./images.ts";
 import { type Deployed, nothingDeployed } from "./kubernetes/deployed.ts";
-import { changesOf, keepAssumed, knownRecord } from "./kubernetes/stored-data.ts";
+import { changesOf, keepAssumed, knownRecord, knownSetup } from "./kubernetes/stored-data.ts";
 import { storedData } from "./systems.ts";
 
 /** A deployment as plain data: the same for the same experiment, target and earlier deployment. */
@@ -14,7 +14,8 @@ export function planDeployment(
   traits: TargetTraits,
   deployed: Deployed = nothingDeployed,
 ) {
-  const known = knownRecord(deployed, storedData(written, traits));
+  const stored = storedData(written, traits);
+  const known = { ...knownRecord(deployed, stored), ...knownSetup(deployed, stored) };
   const experiment = keepAssumed(written, assumed, known);
   const wanted = storedData(experiment, traits);
   return {

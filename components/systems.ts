@@ -16,6 +16,7 @@ import type { StoredData } from "./kubernetes/stored-data.ts";
 import { KvNetwork } from "./kv/kv.ts";
 import { kvData } from "./kv/kv-plan.ts";
 import { MeshNetwork } from "./mesh/mesh.ts";
+import { namespaceOf } from "./names.ts";
 import type { ComponentOf, NetworkComponent, ProgramPlace, StorageTraits } from "./network-component.ts";
 import type { NetworkArgs, NetworkHandle } from "./network-handle.ts";
 import { observedVolumes } from "./observability/observability-plan.ts";
@@ -38,7 +39,7 @@ const systems: { readonly [Name in SystemName]: ComponentOf<Name> } = {
     create: (name, args, opts) => new CustomNetwork(name, args, opts).handle,
     runsAsRoot: ({ network }) => runsAsRoot(network),
     program: (experiment, network, place) => customProgram(experiment, network as Section, place),
-    data: ({ network }) => customData(network),
+    data: ({ name, network }) => customData(network, namespaceOf(name)),
   },
   dht: {
     create: (name, args, opts) => new DhtNetwork(name, args, opts).handle,
@@ -111,7 +112,7 @@ export const securityOf = (experiment: Experiment): SecurityLevel =>
 /** All data that an experiment keeps on volumes: its network's, and that of what watches it. */
 export function storedData(experiment: Experiment, target: StorageTraits): StoredData {
   const { name, network, observe } = experiment;
-  const { madeWith, volumes, foundIn } = componentOf(experiment).data?.(experiment, target) ?? {
+  const { madeWith, volumes, foundIn, setup } = componentOf(experiment).data?.(experiment, target) ?? {
     madeWith: {},
     volumes: [],
   };
@@ -123,6 +124,7 @@ export function storedData(experiment: Experiment, target: StorageTraits): Store
       ...madeWith,
     },
     version: versionText(network),
+    ...(setup !== undefined && { setup }),
     volumes: [...volumes, ...observedVolumes(observe)],
     foundIn: (deployed) => ({ ...ownersIn(deployed), ...foundIn?.(deployed) }),
   };

@@ -63,10 +63,11 @@ export const suites = {
   },
   custom: {
     level: "ci",
-    include: e2e("custom"),
+    include: e2e("custom", "custom-setup"),
     setup: ["cluster"],
     covers: [
       ...system("custom"),
+      "workloads/setup",
       "examples/custom*",
       "examples/connectors",
       "workloads/core",

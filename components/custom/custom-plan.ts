@@ -1,10 +1,12 @@
 import type { ExperimentOf } from "../../schema/experiment.ts";
 import { compileTemplate } from "../../schema/expressions.ts";
 import type { Endpoint } from "../../schema/run.ts";
-import { madeImage, type PodSection, podLanguage, portOf } from "../../schema/systems/custom-pods.ts";
+import { madeImage, type PodSection, podLanguage, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
+import { setupLanguage } from "../../schema/systems/custom-setup.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
+import { commonVariables, setupInputs } from "./setup-plan.ts";
 
 export type Section = ExperimentOf<"custom">["network"];
 
@@ -19,7 +21,10 @@ interface PlannedPod {
 }
 
 /** A group of pods that are alike: a StatefulSet and its Service. */
-export interface GroupPlan extends Omit<PodSection, "volume" | "env"> {
+export interface GroupPlan extends Omit<PodSection, "volume" | "env" | "ports"> {
+  /** TCP ports by name. */
+  readonly ports: Readonly<Record<string, number>>;
+  readonly udpPorts: Readonly<Record<string, number>>;
   readonly env: Readonly<Record<string, Exclude<PodSection["env"][string], null>>>;
   readonly group: string;
   /** Name of the StatefulSet and the Service. */
@@ -38,6 +43,11 @@ const setOf = (group: string): string => (group === memberGroup ? memberGroup : 
 const sectionsOf = (network: Section) =>
   [[memberGroup, network], ...Object.entries(network.groups)] as const satisfies readonly (readonly [string, object])[];
 
+const podListsOf = ([members, ...others]: readonly Pick<GroupPlan, "group" | "pods">[]) => ({
+  members: members?.pods,
+  groups: Object.fromEntries(others.map(({ group, pods }) => [group, pods])),
+});
+
 /** Plans the groups of a network, the one that answers operations first; texts have their values. */
 export function planGroups(network: Section, namespace: string, images: (name: string) => string): GroupPlan[] {
   const places = sectionsOf(network).map(([group, section]) => {
@@ -48,9 +58,7 @@ export function planGroups(network: Section, namespace: string, images: (name: s
     });
     return { group, section, set, domain, pods };
   });
-  const [members, ...others] = places;
-  const groups = Object.fromEntries(others.map(({ group, pods }) => [group, pods]));
-  const variables = { members: members?.pods, groups };
+  const variables = podListsOf(places);
   const fill = (text: string): string => compileTemplate(text, podLanguage)(variables);
   return places.map(({ section, ...place }) => {
     const image = section.image ?? network.image;
@@ -58,6 +66,8 @@ export function planGroups(network: Section, namespace: string, images: (name: s
       ...section,
       ...place,
       image: typeof image === "string" ? image : images(madeImage(image)),
+      ports: portsFor("TCP", section.ports),
+      udpPorts: portsFor("UDP", section.ports),
       command: section.command?.map(fill),
       args: section.args?.map(fill),
       env: Object.fromEntries(
@@ -70,6 +80,19 @@ export function planGroups(network: Section, namespace: string, images: (name: s
   });
 }
 
+export type SetupPlan = NonNullable<ReturnType<typeof planSetup>>;
+
+/** Plans the setup command, if the network has one. `inputs` is the JSON text that is recorded with the result. */
+export function planSetup(network: Section, namespace: string) {
+  if (network.setup === undefined) return undefined;
+  const groups = planGroups(network, namespace, String); // the result does not depend on the images
+  const [members] = groups as [GroupPlan];
+  const command = network.setup.command.map((text) => compileTemplate(text, setupLanguage)(podListsOf(groups)));
+  const env = commonVariables(members.env);
+  const inputs = JSON.stringify(setupInputs({ ...members, command, env }));
+  return { ...network.setup, command, env, inputs, members };
+}
+
 /** The members of the group that answers operations. */
 export const endpointsOf = ({ group, pods, ports }: GroupPlan): Endpoint[] =>
   pods.map(({ name: pod, host }, ordinal) => ({
@@ -78,8 +101,9 @@ export const endpointsOf = ({ group, pods, ports }: GroupPlan): Endpoint[] =>
   }));
 
 /** The volumes of all groups; which settings their data was made with only the user knows. */
-export const customData = (network: Section): StoredData => ({
+export const customData = (network: Section, namespace: string): StoredData => ({
   madeWith: {},
+  setup: planSetup(network, namespace)?.inputs,
   volumes: sectionsOf(network).flatMap(([group, { volume }]): SizedVolume[] => {
     const section = group === memberGroup ? "network" : (`network.groups.${group}` as const);
     return volume === undefined

@@ -6,7 +6,7 @@ import { type FileContent, isProgram } from "../../schema/systems/custom-files.t
 import { podVariables, portOf, secretsOf } from "../../schema/systems/custom-pods.ts";
 import { versionsOf } from "../../schema/upgrades.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
-import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { addresses, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
   containerPorts,
@@ -26,13 +26,14 @@ import { copySecret } from "../kubernetes/users-secret.ts";
 import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
-import { endpointsOf, type GroupPlan, planGroups, type Section } from "./custom-plan.ts";
+import { endpointsOf, type GroupPlan, planGroups, planSetup, type Section } from "./custom-plan.ts";
+import { createSetup, type GroupPod, ordinalVariable, startedName, withStart } from "./setup.ts";
 
 /**
  * Members that run an image of the user's, as the experiment describes them, and the groups of pods beside them.
  *
  * It creates: a NetworkPolicy and, for each group, a StatefulSet, its headless Service, a PodDisruptionBudget and a ConfigMap
- * if it has files. Cost: per pod the CPU, memory and volume of the experiment's `network` section.
+ * if it has files; with `setup`, a Job that runs it. Cost: per pod the CPU, memory and volume of the experiment's `network` section.
  */
 export class CustomNetwork extends pulumi.ComponentResource {
   readonly handle: NetworkHandle;
@@ -48,12 +49,34 @@ export class CustomNetwork extends pulumi.ComponentResource {
       const copy = copySecret(path, `${name}-${secrets.size}`, program.metadata(copyName), this);
       secrets.set(path, copy.metadata.name);
     }
-    const sets = groups.map((group) => createGroup(program, group, { target, secrets }));
-    const numbers = [...new Set(groups.flatMap(({ ports }) => Object.values(ports)))];
+    const files = groups.map((group) => createFiles(program, group));
+    const setup = planSetup(experiment.network, namespace.name);
+    const record =
+      setup &&
+      createSetup(`${name}-setup`, args, setup, {
+        pod: groupPod(members, setupEnvironment(setup.env, members, secrets), `${members.set}-files`),
+        needs: files.flatMap((one) => one ?? []),
+        parent: this,
+      });
+    const startsTogether = setup !== undefined || experiment.network.chain !== undefined;
+    const sets = groups.map((group, index) => {
+      const pod = groupPod(group, environmentOf(group, secrets), files[index]?.metadata.name ?? "");
+      const started = startsTogether ? withStart(pod, group, groups, setup, target) : pod;
+      return createGroup(program, group, started, target, record && { dependsOn: [record] });
+    });
+    const started = startsTogether
+      ? [program.configMap("started", startedName, { started: "" }, { dependsOn: sets })]
+      : [];
+
+    const numbers = (field: "ports" | "udpPorts") => new Set(groups.flatMap((group) => Object.values(group[field])));
+    const [tcpPorts, udpPorts] = [tcp(...numbers("ports")), udp(...numbers("udpPorts"))];
     const network = pods(program.selector);
     program.allow("traffic", {
-      ingress: [{ from: [network, ...callers.map(pods), addresses(target.apiServerCidr)], ports: tcp(...numbers) }],
-      egress: [toDns, { to: [network], ports: tcp(...numbers) }],
+      ingress: [
+        { from: [network, ...callers.map(pods), addresses(target.apiServerCidr)], ports: tcpPorts },
+        ...(udpPorts.length === 0 ? [] : [{ from: [network], ports: udpPorts }]),
+      ],
+      egress: [toDns, { to: [network], ports: [...tcpPorts, ...udpPorts] }],
     });
 
     this.handle = {
@@ -63,7 +86,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
       podSelector: program.selector,
       servicePorts: Object.values(members.ports),
       scrapeTargets: groups.flatMap((group) => scrapeTargetOf(program, group)),
-      ready: sets,
+      ready: [...sets, ...started],
     };
     this.registerOutputs({ endpoints: this.handle.endpoints });
   }
@@ -96,38 +119,58 @@ function scrapeTargetOf(network: Program, { group, set, ports, metrics }: GroupP
 
 const ofGroup = (group: string) => ({ "orrery.dev/group": group });
 
-interface Scope {
-  readonly target: ClusterTarget;
-  /** Names of the Secrets' copies by their paths. */
-  readonly secrets: ReadonlyMap<string, pulumi.Input<string>>;
+/** Names of the Secrets' copies by their paths. */
+type Secrets = ReadonlyMap<string, pulumi.Input<string>>;
+
+const mountedFiles = ({ files }: GroupPlan): MountedFile[] =>
+  Object.entries(files).map(([path, content], index) => ({ path, key: `file-${index}`, content }));
+
+function createFiles(network: Program, group: GroupPlan): k8s.core.v1.ConfigMap | undefined {
+  const [name, mounted] = [`${group.set}-files`, mountedFiles(group)];
+  return mounted.length === 0 ? undefined : network.only(ofGroup(group.group)).files(name, name, contentOf(mounted));
 }
 
-function createGroup(network: Program, group: GroupPlan, { target, secrets }: Scope): k8s.apps.v1.StatefulSet {
-  const { set, files, volume, runAsUser } = group;
-  const program = network.only(ofGroup(group.group));
-  const mounted = Object.entries(files).map(([path, content], index) => ({ path, key: `file-${index}`, content }));
-  const configMap =
-    mounted.length === 0 ? undefined : program.files(`${set}-files`, `${set}-files`, contentOf(mounted));
+/** @param configMap Name of the ConfigMap with the group's files, if it has any */
+function groupPod(group: GroupPlan, env: Environment, configMap: pulumi.Input<string>): GroupPod {
+  const { runAsUser } = group;
+  const mounted = mountedFiles(group);
   const security = runAsUser === undefined ? {} : { runAsUser, runAsNonRoot: runAsUser !== 0 };
-  const pod = {
+  return {
     securityContext: { ...restrictedPod, ...security },
-    topologySpreadConstraints: spreadOverNodes(program.selector),
     volumes: [
       { name: "tmp", emptyDir: {} },
-      ...(configMap === undefined
-        ? []
-        : [{ name: "files", configMap: { name: configMap.metadata.name, ...modesOf(mounted) } }]),
+      ...(mounted.length === 0 ? [] : [{ name: "files", configMap: { name: configMap, ...modesOf(mounted) } }]),
     ],
-    containers: [containerFor(group, mounted, secrets)],
+    container: containerFor(group, mounted, env),
   };
-  const members = program.members(set, set, {
-    service: program.service(`${set}-service`, set, { ...headless, ports: servicePorts(group.ports) }),
-    replicas: group.replicas,
-    volumes: volume === undefined ? [] : [{ name: dataVolume, size: volume.size, storageClass: target.storageClass }],
-    pod: memberPodOf(pod, target),
-    // Pods that run do not see new files.
-    ...(configMap === undefined ? {} : { annotations: { "orrery.dev/configuration": shortHash(files, 12) } }),
-  });
+}
+
+const overUdp = <Port>(ports: readonly Port[]) => ports.map((port) => ({ ...port, protocol: "UDP" }));
+
+function createGroup(
+  network: Program,
+  group: GroupPlan,
+  { container, ...spec }: GroupPod,
+  target: ClusterTarget,
+  opts?: pulumi.CustomResourceOptions,
+): k8s.apps.v1.StatefulSet {
+  const { set, files, volume } = group;
+  const program = network.only(ofGroup(group.group));
+  const pod = { ...spec, topologySpreadConstraints: spreadOverNodes(program.selector), containers: [container] };
+  const ports = [...servicePorts(group.ports), ...overUdp(servicePorts(group.udpPorts))];
+  const members = program.members(
+    set,
+    set,
+    {
+      service: program.service(`${set}-service`, set, { ...headless, ports }),
+      replicas: group.replicas,
+      volumes: volume === undefined ? [] : [{ name: dataVolume, size: volume.size, storageClass: target.storageClass }],
+      pod: memberPodOf(pod, target),
+      // Pods that run do not see new files.
+      ...(Object.keys(files).length > 0 && { annotations: { "orrery.dev/configuration": shortHash(files, 12) } }),
+    },
+    opts,
+  );
   program.disruptionBudget(`${set}-budget`, set, { maxUnavailable: 1 });
   return members;
 }
@@ -154,44 +197,49 @@ function modesOf(files: readonly MountedFile[]) {
   return { items: files.map(({ key, content }) => ({ key, path: key, ...(isProgram(content) && { mode: 0o555 }) })) };
 }
 
-const environmentOf = ({ env, domain }: GroupPlan, secrets: Scope["secrets"]) => [
-  podNameVariable(podVariables.name),
-  {
-    name: podVariables.ordinal,
-    valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } },
-  },
-  ...variables({ [podVariables.host]: `$(${podVariables.name}).${domain}` }),
-  ...Object.entries(env).map(([name, value]) =>
+type Environment = k8s.types.input.core.v1.EnvVar[];
+
+const userVariables = (env: GroupPlan["env"], secrets: Secrets) =>
+  Object.entries(env).map(([name, value]) =>
     typeof value === "string" ? { name, value } : secretVariable(name, secrets.get(value.secret) ?? "", value.key),
-  ),
+  );
+
+const environmentOf = ({ env, domain }: GroupPlan, secrets: Secrets) => [
+  podNameVariable(podVariables.name),
+  ordinalVariable,
+  ...variables({ [podVariables.host]: `$(${podVariables.name}).${domain}` }),
+  ...userVariables(env, secrets),
 ];
 
-function containerFor(
-  group: GroupPlan,
-  files: readonly MountedFile[],
-  secrets: Scope["secrets"],
-): k8s.types.input.core.v1.Container {
-  const { command, args, ports, ready, volume } = group;
-  const port = portOf(ports, ready?.port) ?? 0;
+const setupEnvironment = (env: GroupPlan["env"], { pods }: GroupPlan, secrets: Secrets) => [
+  ...variables({ ORRERY_MEMBERS: pods.map(({ host }) => host).join(" ") }),
+  ...userVariables(env, secrets),
+];
+
+function containerFor(group: GroupPlan, files: readonly MountedFile[], env: Environment): GroupPod["container"] {
+  const { command, args, ports, ready, volume, readOnlyRootFilesystem } = group;
+  const port = portOf(ports, ready?.port);
   const container = containerOf({
     name: group.group,
     image: group.image,
     ...(command === undefined ? {} : { command }),
     ...(args === undefined ? {} : { args }),
-    env: environmentOf(group, secrets),
-    ports: containerPorts(ports),
+    env,
+    ports: [...containerPorts(ports), ...overUdp(containerPorts(group.udpPorts))],
     resources: resources(group.cpu, group.memory),
-    readinessProbe: {
-      ...(ready === undefined ? { tcpSocket: { port } } : { httpGet: { path: ready.get, port } }),
-      periodSeconds: 1,
-      timeoutSeconds: 2,
-    },
-    volumeMounts: [
-      { name: "tmp", mountPath: "/tmp" },
-      ...(volume === undefined ? [] : [{ name: dataVolume, mountPath: volume.path }]),
-      ...files.map(({ key, path }) => ({ name: "files", mountPath: path, subPath: key, readOnly: true })),
-    ],
+    // A group with only UDP ports is ready as soon as its program runs.
+    ...(port !== undefined && {
+      readinessProbe: {
+        ...(ready === undefined ? { tcpSocket: { port } } : { httpGet: { path: ready.get, port } }),
+        periodSeconds: 1,
+        timeoutSeconds: 2,
+      },
+    }),
   });
-  const { readOnlyRootFilesystem } = group;
-  return { ...container, securityContext: { ...container.securityContext, readOnlyRootFilesystem } };
+  const volumeMounts = [
+    { name: "tmp", mountPath: "/tmp" },
+    ...(volume === undefined ? [] : [{ name: dataVolume, mountPath: volume.path }]),
+    ...files.map(({ key, path }) => ({ name: "files", mountPath: path, subPath: key, readOnly: true })),
+  ];
+  return { ...container, volumeMounts, securityContext: { ...container.securityContext, readOnlyRootFilesystem } };
 }

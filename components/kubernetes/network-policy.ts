@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import type { ClusterTarget } from "../cluster-target.ts";
 
 type Rule = k8s.types.input.networking.v1.NetworkPolicyIngressRule;
 type EgressRule = k8s.types.input.networking.v1.NetworkPolicyEgressRule;
@@ -38,6 +39,12 @@ export const tcp = (...ports: readonly number[]) => ports.map((port) => ({ proto
 
 /** UDP ports of a rule. */
 export const udp = (...ports: readonly number[]) => ports.map((port) => ({ protocol: "UDP", port }));
+
+/** Requests to the API server, through its Service or directly. */
+export const toApiServer = ({ apiServerCidr, apiServerPort = 443, serviceCidr }: ClusterTarget): EgressRule[] => [
+  { to: [addresses(apiServerCidr)], ports: tcp(...new Set([443, 6443, apiServerPort])) },
+  { to: [addresses(serviceCidr)], ports: tcp(443) },
+];
 
 /** Nothing in, nothing out, for every pod of the namespace that no other policy allows something. */
 export function denyAll(

@@ -1,6 +1,7 @@
 import type { Problem } from "../../schema/errors.ts";
 import { yamlText } from "../../schema/fix-text.ts";
 import type { DataChange } from "../../schema/preview.ts";
+import { setupRecordName } from "../../schema/setup.ts";
 import { formatBytes, parseBytes } from "../../schema/units.ts";
 import { dataRecordName, outgrownKey } from "../../schema/upgrades.ts";
 import { type Claim, type Deployed, templateOf } from "./deployed.ts";
@@ -28,6 +29,8 @@ export interface StoredData {
   readonly volumes: readonly SizedVolume[];
   /** The members' program, as `versionText` names it; absent where nobody upgrades it. */
   readonly version?: string;
+  /** The inputs of the network's setup command, as a JSON object of values or hashes by field. */
+  readonly setup?: string | undefined;
   /** Finds values of `madeWith` in the objects of a deployment that has no {@link DataRecord}. */
   readonly foundIn?: (deployed: Deployed) => Readonly<Record<string, string>>;
 }
@@ -58,6 +61,45 @@ export function knownRecord(deployed: Deployed, { volumes, foundIn }: StoredData
       : [size, [volume.classField ?? "storageClass", claim.storageClass]];
   });
   return { ...foundIn?.(deployed), ...Object.fromEntries(claims) };
+}
+
+/**
+ * Returns the record of the setup that the deployed data was created with. It is empty until a setup has succeeded, unless the
+ * members already have volumes that were created without one.
+ */
+export function knownSetup(deployed: Deployed, { setup, volumes }: StoredData): DataRecord {
+  const hasData = volumes.some((one) => one.field.startsWith("network.") && deployedClaim(deployed, one));
+  return deployed.configMaps[setupRecordName] ?? (setup !== undefined && hasData ? { [setupRecordName]: "{}" } : {});
+}
+
+function setupChanges(known: string | undefined, wanted = "{}"): DataChange[] {
+  if (known === undefined || known === wanted) return [];
+  const [old, now]: [DataRecord, DataRecord] = [JSON.parse(known), JSON.parse(wanted)];
+  const lost = (field: string, before: string, after: string, reason: string): DataChange[] => [
+    { field, before, after, outcome: "lost", reason },
+  ];
+  if (known === "{}") {
+    return lost(
+      "network.setup",
+      "the experiment without setup",
+      "a setup",
+      "the data on the volumes was created without setup.",
+    );
+  }
+  if (wanted === "{}") {
+    return lost(
+      "network.setup",
+      "the deployed setup",
+      "no setup",
+      "the members' data depends on the stored result of setup.",
+    );
+  }
+  const shown = (value: string | undefined, hashed: string) => (/^\d+$/.test(value ?? "") ? String(value) : hashed);
+  return Object.keys({ ...old, ...now }).flatMap((field) => {
+    const [before, after] = [shown(old[field], "the deployed version"), shown(now[field], "this version")];
+    const reason = `setup runs once, and its stored keys and genesis were created with ${before}, not with ${after}.`;
+    return old[field] === now[field] ? [] : lost(field, before, after, reason);
+  });
 }
 
 const deployedClaim = (deployed: Deployed, { set, claim }: SizedVolume): Claim | undefined =>
@@ -101,7 +143,7 @@ export function changesOf(known: DataRecord, wanted: StoredData): DataChange[] {
   const outgrown: Readonly<Record<string, string>> = JSON.parse(known[outgrownKey] ?? "{}");
   const { version = "" } = wanted;
   const newer = outgrown[version];
-  const fields = compareData(known, recordOf(wanted));
+  const fields = [...compareData(known, recordOf(wanted)), ...setupChanges(known[setupRecordName], wanted.setup)];
   if (newer === undefined) return fields;
   const [before, after] = [newer, version].map((text) => yamlText(JSON.parse(text).image ?? "the usual image"));
   const reason = `${before} changed the data on the volumes during a run, and ${after} can no longer use it.`;

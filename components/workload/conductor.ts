@@ -7,7 +7,7 @@ import { replacedOnChange } from "../kubernetes/await.ts";
 import { conductorKey } from "../kubernetes/identity.ts";
 import { selectorOf } from "../kubernetes/labels.ts";
 import type { NamespaceHandle } from "../kubernetes/namespace.ts";
-import { addresses, type PodTraffic, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { addresses, type PodTraffic, pods, tcp, toApiServer, toDns } from "../kubernetes/network-policy.ts";
 import {
   claimSpec,
   containerOf,
@@ -117,15 +117,10 @@ export class Conductor extends pulumi.ComponentResource {
     program.service("service", conductorName, {
       ports: [{ name: "http", port: conductorPort, targetPort: "http" }],
     });
-    const { apiServerCidr, apiServerPort, serviceCidr } = args.target;
-    const apiPorts = new Set([443, 6443, ...(apiServerPort === undefined ? [] : [apiServerPort])]);
+    const { apiServerCidr } = args.target;
     const policy = program.allow("traffic", {
       ingress: [{ from: [pods(driverSelector(args.experiment)), addresses(apiServerCidr)], ports: tcp(conductorPort) }],
-      egress: [
-        toDns,
-        { to: [addresses(apiServerCidr)], ports: tcp(...apiPorts) },
-        { to: [addresses(serviceCidr)], ports: tcp(443) },
-      ],
+      egress: [toDns, ...toApiServer(args.target)],
     });
     this.allow("to-network", [{ to: [pods(podSelector)], ports: tcp(...servicePorts) }]);
     this.ready = program.deployment(

@@ -10,13 +10,12 @@ import { type NeededSecret, secretPath } from "./system.ts";
 export const podVariables = { name: "ORRERY_POD", host: "ORRERY_HOST", ordinal: "ORRERY_ORDINAL" } as const;
 
 /** Variables of texts for pods: every pod as `{name, host, ordinal}`, those of `groups` by their group. */
-export const podLanguage = new Language(
-  { members: "list<map<string, string>>", groups: "map<string, list<map<string, string>>>" },
-  {
-    later: Object.fromEntries(Object.entries(podVariables).map(([name, variable]) => [name, `$(${variable})`])),
-    forPrograms: true,
-  },
-);
+export const podLists = { members: "list<map<string, string>>", groups: "map<string, list<map<string, string>>>" };
+
+export const podLanguage = new Language(podLists, {
+  later: Object.fromEntries(Object.entries(podVariables).map(([name, variable]) => [name, `$(${variable})`])),
+  forPrograms: true,
+});
 
 const podText = templateField(podLanguage);
 
@@ -32,7 +31,7 @@ const secretValue = z.strictObject({
 const packageName = z.string().regex(/^[a-z0-9]+([.-][a-z0-9]+)*$/, {
   error: "a package name consists of lower-case letters, digits, dots and dashes",
 });
-const absolutePath = z.string().regex(/^\/[^:]*[^/:]$/, { error: "a path begins with / and ends with a name" });
+export const absolutePath = z.string().regex(/^\/[^:]*[^/:]$/, { error: "a path begins with / and ends with a name" });
 
 export const image = z
   .union(
@@ -81,6 +80,15 @@ export const environment = z.record(
   z.union([podText, secretValue, z.null()]),
 );
 
+/** A TCP port, or a UDP port such as `30303/udp`. */
+const port = z.union([
+  z.int().min(1).max(65_535),
+  z
+    .string()
+    .regex(/^[1-9]\d*\/udp$/, { error: "a port is a number for TCP, or a number with /udp" })
+    .refine((text) => !(Number.parseInt(text, 10) > 65_535), { error: "the highest port is 65535" }),
+]);
+
 /** Fields of the members, and of every other group of pods. */
 export const podFields = {
   ...programFields,
@@ -98,11 +106,11 @@ export const podFields = {
       examples: [{ "/etc/node.conf": "port=8080" }],
     }),
   ports: z
-    .record(z.string().regex(/^[a-z]([a-z0-9-]{0,13}[a-z0-9])?$/), z.int().min(1).max(65_535))
+    .record(z.string().regex(/^[a-z]([a-z0-9-]{0,13}[a-z0-9])?$/), port)
     .refine((ports) => Object.keys(ports).length > 0, { error: "name at least the port that receives operations" })
     .meta({
-      description: "TCP ports by name; operations use the first one.",
-      examples: [{ http: 8080, peer: 9000 }],
+      description: "Ports by name: a number for TCP, or `<number>/udp`. Operations use the first TCP port.",
+      examples: [{ http: 8080, peer: 9000, discovery: "9000/udp" }],
     }),
   volume: z
     .strictObject({
@@ -139,16 +147,16 @@ export const podFields = {
           description: "HTTP path that responds without an error once the member is ready.",
           examples: ["/health"],
         }),
-      port: z.string().optional().meta({ description: "Name of a port in `ports`. Default: the first port." }),
+      port: z.string().optional().meta({ description: "Name of a port in `ports`. Default: the first TCP port." }),
     })
     .optional()
     .meta({
-      description: "Readiness check. By default, a member is ready when its first port accepts connections.",
+      description: "Readiness check. By default, a member is ready when its first TCP port accepts connections.",
       examples: [{ get: "/health" }],
     }),
   metrics: z
     .strictObject({
-      port: z.string().optional().meta({ description: "Name of a port in `ports`. Default: the first port." }),
+      port: z.string().optional().meta({ description: "Name of a port in `ports`. Default: the first TCP port." }),
       path: z.string().startsWith("/").default("/metrics").meta({ description: "HTTP path that serves the metrics." }),
     })
     .optional()
@@ -157,6 +165,14 @@ export const podFields = {
       examples: [{ port: "http", path: "/metrics" }],
     }),
 };
+
+/** Returns the numbers of the ports that use a protocol, by name. */
+export const portsFor = (protocol: "TCP" | "UDP", ports: PodSection["ports"]): Record<string, number> =>
+  Object.fromEntries(
+    Object.entries(ports)
+      .filter(([, port]) => (typeof port === "number" ? "TCP" : "UDP") === protocol)
+      .map(([name, port]) => [name, Number.parseInt(String(port), 10)]),
+  );
 
 /** The port of a name; without a name it is the first one. */
 export const portOf = (ports: Readonly<Record<string, number>>, name: string | undefined): number | undefined =>

@@ -37,7 +37,7 @@ export const requestFields = (language: Language, examplePath: string) => ({
   port: z
     .string()
     .optional()
-    .meta({ description: "Name of a port in `ports`. Default: the first port.", examples: ["http"] }),
+    .meta({ description: "Name of a port in `ports`. Default: the first TCP port.", examples: ["http"] }),
   headers: z
     .record(z.string().min(1), templateField(language))
     .default({})

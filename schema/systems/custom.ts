@@ -6,8 +6,18 @@ import { upgradeWith } from "../upgrades.ts";
 import { valueSizeSchema } from "../value-sizes.ts";
 import { chainRequestsIn, chainSchema } from "./custom-chain.ts";
 import { fileWarnings, sizeProblems } from "./custom-files.ts";
-import { environment, image, madeImage, type PodSection, podFields, programFields, secretsOf } from "./custom-pods.ts";
+import {
+  environment,
+  image,
+  madeImage,
+  type PodSection,
+  podFields,
+  portsFor,
+  programFields,
+  secretsOf,
+} from "./custom-pods.ts";
 import { operationSchema, roleSchema } from "./custom-requests.ts";
+import { setupProblems, setupSchema } from "./custom-setup.ts";
 import { textWarnings } from "./custom-texts.ts";
 import { defineSystem, keyDistribution, nodeSelectorTerms } from "./system.ts";
 
@@ -25,6 +35,7 @@ const network = z
     ...podFields,
     image,
     replicas: replicas.default(3),
+    setup: setupSchema.optional(),
     groups: z
       .record(groupName, z.strictObject({ ...podFields, image: image.optional(), replicas }))
       .default({})
@@ -118,7 +129,7 @@ export const custom = defineSystem({
     .prefault({})
     .meta({ description: "The keys and values that operations use." }),
   client: ({ operations, ports, ready, role, connector, chain }) => ({
-    ...{ operations, ports, ready, role, connector },
+    ...{ operations, ports: portsFor("TCP", ports), ready, role, connector },
     ...(chain && { chain: { head: chain.head, block: chain.block, final: chain.final } }),
   }),
   finality: ({ chain }) => ({
@@ -141,6 +152,7 @@ export const custom = defineSystem({
     ...portProblems(section),
     ...callProblems(section),
     ...transactionProblems(section),
+    ...setupProblems(section, podsIn(section)),
     ...podsIn(section).flatMap(([place, { files }]) => sizeProblems(`${place}.files`, files)),
   ],
   warnings: (section) => [
@@ -175,24 +187,26 @@ const requestsIn = ({ role, operations, chain }: Section) => [
   ...Object.entries(operations).map(([name, one]) => [`operations.${name}`, one] as const),
 ];
 
-/** Ports that are named and are not there. */
+/** Finds requests, readiness checks and metrics that have no TCP port. */
 function portProblems(section: Section): Finding[] {
   const named = [
-    ["network.ready", section.ready, section.ports] as const,
-    ...podsIn(section).map(([place, { metrics, ports }]) => [`${place}.metrics`, metrics, ports] as const),
+    ...podsIn(section).flatMap(([place, { ready, metrics, ports }]) => [
+      [`${place}.ready`, ready, ports] as const,
+      [`${place}.metrics`, metrics, ports] as const,
+    ]),
     ...requestsIn(section).map(([place, request]) => [`network.${place}`, request, section.ports] as const),
   ];
-  return named.flatMap(([place, one, ports]) =>
-    one?.port === undefined || Object.hasOwn(ports, one.port)
-      ? []
-      : [
-          {
-            path: `${place}.port`,
-            rule: `there is no port "${one.port}".`,
-            fix: Object.keys(ports).map((name) => ({ [`${place}.port`]: name })),
-          },
-        ],
-  );
+  return named.flatMap(([place, one, ports]): Finding[] => {
+    const names = Object.keys(portsFor("TCP", ports));
+    if (one === undefined || names.includes(one.port ?? names[0] ?? "")) return [];
+    if (names.length === 0) {
+      return [{ path: place, rule: "it needs a TCP port, and all ports are UDP.", fix: "Add a TCP port to `ports`." }];
+    }
+    const rule = Object.hasOwn(ports, one.port ?? "")
+      ? `"${one.port}" is a UDP port, and a TCP port is required.`
+      : `there is no port "${one.port}".`;
+    return [{ path: `${place}.port`, rule, fix: names.map((name) => ({ [`${place}.port`]: name })) }];
+  });
 }
 
 /** Transactions that cannot be looked up in blocks. */

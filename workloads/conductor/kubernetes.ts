@@ -235,6 +235,18 @@ export class Kubernetes {
     json(await this.#call("PATCH", path, { data }, mergePatch), `changing ConfigMap ${name}`);
   }
 
+  async hasSecret(namespace: string, name: string): Promise<boolean> {
+    const answer = await this.#call("GET", `/api/v1/namespaces/${namespace}/secrets/${name}`);
+    return answer.status !== 404 && json(answer, `Secret ${name}`) !== undefined;
+  }
+
+  /** Creates or changes a Secret; the values are in base64. Unlike a POST, a Role can allow this request for single names. */
+  async applySecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void> {
+    const path = `/api/v1/namespaces/${namespace}/secrets/${name}?fieldManager=orrery&force=true`;
+    const body = { apiVersion: "v1", kind: "Secret", metadata: { name }, data };
+    json(await this.#call("PATCH", path, body, "application/apply-patch+yaml"), `writing Secret ${name}`);
+  }
+
   /** A StatefulSet, with the template that pods from its partition on have. */
   async statefulSet(namespace: string, name: string): Promise<StatefulSet> {
     const answer = await this.#call("GET", setPath(namespace, name));

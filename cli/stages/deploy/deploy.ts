@@ -9,6 +9,7 @@ import { runInPod } from "../../cluster/pod-command.ts";
 import type { ExperimentStack } from "../../pulumi/stack.ts";
 import type { Session } from "../../terminal/session.ts";
 import { deploymentWatch } from "./deployment-watch.ts";
+import { failedSetupText } from "./failed-setup.ts";
 import { failingProgramText, type ProgramAccess } from "./failing-program.ts";
 import { replaceOutdated } from "./outdated-members.ts";
 import { refusedImageText } from "./refused-image.ts";
@@ -34,6 +35,7 @@ export async function deploy(
   started: AbortSignal = new AbortController().signal,
 ): Promise<void> {
   const { stack, connection, loaded, signals } = deployment;
+  const beganAtMs = Date.now();
   const images = new Set<string>(); // of what is being deployed, so far
   const [ended, refusal] = [new AbortController(), new AbortController()];
   const watching = findFailure(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
@@ -44,19 +46,19 @@ export async function deploy(
   try {
     await stack.up(connection, loaded, { ...signals, children }, images);
   } catch (error) {
-    throw refusal.signal.aborted ? refusal.signal.reason : error;
+    if (refusal.signal.aborted) throw refusal.signal.reason;
+    if (signals.command.aborted || !("setup" in loaded.experiment.network)) throw error;
+    const { core, namespace, access } = clusterOf(deployment);
+    const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] })); // `error` reports the cause
+    const failure = await failedSetupText(access, items, beganAtMs);
+    throw failure === undefined ? error : new RunFailure(failure);
   } finally {
     ended.abort();
     await watching;
   }
 }
 
-/** Reports pod progress until stopped. Returns the reason if a pod can never start. */
-async function findFailure(
-  { connection, loaded, console }: Deployment,
-  images: ReadonlySet<string>,
-  stop: AbortSignal,
-): Promise<string | undefined> {
+function clusterOf({ connection, loaded }: Deployment) {
   const config = kubeConfigOf(connection);
   const [core, apps] = [coreApi(config), config.makeApiClient(AppsV1Api)];
   const namespace = namespaceOf(loaded.experiment.name);
@@ -64,7 +66,17 @@ async function findFailure(
     log: (request) => core.readNamespacedPodLog(request),
     run: (pod, command) => runInPod(config, { namespace, pod }, command),
   };
-  const look = deploymentWatch(core, namespace, console, access);
+  return { core, apps, namespace, access };
+}
+
+/** Reports pod progress until stopped. Returns the reason if a pod can never start. */
+async function findFailure(
+  deployment: Deployment,
+  images: ReadonlySet<string>,
+  stop: AbortSignal,
+): Promise<string | undefined> {
+  const { core, apps, namespace, access } = clusterOf(deployment);
+  const look = deploymentWatch(core, namespace, deployment.console, access);
   const failureNow = async () => {
     const seen = await look();
     const pods = await replaceOutdated(core, apps, namespace, seen.pods, seen.warnings);

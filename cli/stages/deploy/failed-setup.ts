@@ -1,0 +1,22 @@
+import type { V1Pod } from "@kubernetes/client-node";
+import { nameLabel } from "../../../components/kubernetes/labels.ts";
+import { setupName } from "../../../schema/setup.ts";
+import { explain, type ProgramAccess, programFailures } from "./failing-program.ts";
+
+const shownLines = 40;
+
+/** Returns an error text with the output of a setup command that failed after `sinceMs`, or undefined if there is none. */
+export async function failedSetupText(
+  access: ProgramAccess,
+  pods: readonly V1Pod[],
+  sinceMs: number,
+): Promise<string | undefined> {
+  const pod = pods.find(
+    ({ metadata, status }) => metadata?.labels?.[nameLabel] === setupName && status?.phase === "Failed",
+  );
+  const [failure] = pod === undefined ? [] : programFailures(pod, [], sinceMs);
+  if (pod === undefined || failure === undefined) return undefined;
+  const log: ProgramAccess["log"] = (request) => access.log({ ...request, tailLines: shownLines });
+  const text = await explain({ ...access, log }, pod, failure);
+  return `network.setup failed: ${text} No member has started. Run the command again to repeat the setup.`;
+}

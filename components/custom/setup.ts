@@ -1,0 +1,179 @@
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+import {
+  type StartStep,
+  type StoreStep,
+  setupName,
+  setupPath,
+  setupRecordName,
+  setupSecrets,
+} from "../../schema/setup.ts";
+import { podVariables } from "../../schema/systems/custom-pods.ts";
+import type { ClusterTarget } from "../cluster-target.ts";
+import { toApiServer } from "../kubernetes/network-policy.ts";
+import { containerOf, dataVolume, podOf, readOnly } from "../kubernetes/pod.ts";
+import { Program } from "../kubernetes/program.ts";
+import type { NetworkArgs } from "../network-handle.ts";
+import { grant } from "../workload/conductor.ts";
+import type { GroupPlan, SetupPlan } from "./custom-plan.ts";
+
+type Container = k8s.types.input.core.v1.Container;
+
+/** A group's pod with only the user's container. */
+export interface GroupPod {
+  readonly securityContext: k8s.types.input.core.v1.PodSecurityContext;
+  readonly volumes: k8s.types.input.core.v1.Volume[];
+  readonly container: Container & { readonly volumeMounts: k8s.types.input.core.v1.VolumeMount[] };
+  readonly initContainers?: Container[];
+}
+
+/** The ConfigMap that is created when all pods have been ready for the first time. */
+export const startedName = "members-started";
+
+const result = { volume: { name: "setup", emptyDir: {} }, mount: { name: "setup", mountPath: setupPath } };
+const paths = { archive: "/run/orrery/archive", started: "/run/orrery/started" };
+
+/** These containers run briefly, so they reserve little capacity. */
+const briefly = (cpu: number, memory: number) => ({
+  requests: { cpu: "10m", memory: "8Mi" },
+  limits: { cpu: String(Math.ceil(cpu)), memory: `${Math.ceil(memory / 2 ** 20)}Mi` },
+});
+
+const step = (name: "store" | "start", settings: StoreStep | StartStep, target: ClusterTarget) => ({
+  name: `orrery-${name}`,
+  image: target.images("driver"),
+  args: ["workloads/setup/main.ts", name, JSON.stringify(settings)],
+  resources: briefly(1, 384 * 2 ** 20),
+  terminationMessagePolicy: "FallbackToLogsOnError",
+});
+
+/**
+ * Creates the Job that runs the setup command and stores its result in Secrets, which Pulumi never reads.
+ *
+ * @param pod The members' pod, with the variables that they all share
+ * @param needs Resources that the pod mounts
+ * @returns the record of the inputs, which is created only after the Job has succeeded
+ */
+export function createSetup(
+  name: string,
+  { experiment, namespace, target, deployed }: NetworkArgs<"custom">,
+  { command, inputs, members }: SetupPlan,
+  { pod, needs, parent }: { pod: GroupPod; needs: readonly pulumi.Resource[]; parent: pulumi.Resource },
+): pulumi.Resource {
+  const owner = { instance: experiment.name, name: setupName, component: setupName };
+  const program = new Program({ name, owner, namespace, opts: { parent } });
+  const metadata = program.metadata(setupName);
+  const account = new k8s.core.v1.ServiceAccount(
+    `${name}-account`,
+    { metadata, automountServiceAccountToken: false },
+    { parent },
+  );
+  const rules = [
+    { apiGroups: [""], resources: ["secrets"], resourceNames: setupSecrets, verbs: ["get", "create", "patch"] },
+    { apiGroups: [""], resources: ["configmaps"], resourceNames: [setupRecordName], verbs: ["get"] },
+  ];
+  const binding = grant(name, metadata, rules, account.metadata.name, { parent });
+  const policy = program.allow("traffic", { ingress: [], egress: toApiServer(target) });
+
+  const { args: _, ports: __, readinessProbe: ___, ...container } = pod.container;
+  const folders = ["shared", ...members.pods.map(({ ordinal }) => ordinal)].map((one) => `${setupPath}/${one}`);
+  const token = [
+    { serviceAccountToken: { path: "token" } },
+    { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
+  ];
+  const spec = podOf({
+    restartPolicy: "Never",
+    terminationGracePeriodSeconds: 1,
+    serviceAccountName: setupName,
+    securityContext: pod.securityContext,
+    volumes: [
+      ...pod.volumes,
+      { name: dataVolume, emptyDir: {} },
+      result.volume,
+      { name: "token", projected: { sources: token } },
+    ],
+    initContainers: [
+      containerOf({
+        name: "folders",
+        image: target.images("shell"),
+        command: ["/bin/busybox", "mkdir", "-p", ...folders],
+        resources: briefly(1, 16 * 2 ** 20),
+        volumeMounts: [result.mount],
+      }),
+      {
+        ...container,
+        name: setupName,
+        command,
+        resources: briefly(members.cpu * 2, Math.max(members.memory, 256 * 2 ** 20)),
+        volumeMounts: [...container.volumeMounts, result.mount],
+        terminationMessagePolicy: "FallbackToLogsOnError", // plain `pulumi up` prints this message
+      },
+    ],
+    containers: [
+      containerOf({
+        ...step("store", { namespace: namespace.name, members: members.replicas, inputs }, target),
+        // Only this container has the token, not the user's command.
+        volumeMounts: readOnly({ setup: setupPath, token: "/var/run/secrets/kubernetes.io/serviceaccount" }),
+      }),
+    ],
+  });
+  const job = new k8s.batch.v1.Job(
+    name,
+    {
+      metadata: { ...metadata, annotations: { "pulumi.com/replaceUnready": "true" } }, // the next update retries a failure
+      spec: { backoffLimit: 0, template: { metadata: { labels: program.labels }, spec } },
+    },
+    {
+      parent,
+      dependsOn: [binding, policy, ...needs],
+      // A new image or another change that is allowed must not run the command again.
+      ...(deployed?.configMaps[setupRecordName] !== undefined && { ignoreChanges: ["spec"] }),
+    },
+  );
+  return program.configMap("record", setupRecordName, { [setupRecordName]: inputs }, { dependsOn: [job] });
+}
+
+/**
+ * Adds the init container that unpacks the pod's part of the setup result and waits until the names of all pods resolve. No other
+ * container mounts the archive, which has the keys of all members.
+ *
+ * @param groups All groups, starting with the members
+ */
+export function withStart(
+  pod: GroupPod,
+  group: GroupPlan,
+  groups: readonly GroupPlan[],
+  setup: SetupPlan | undefined,
+  target: ClusterTarget,
+): GroupPod {
+  const own = group === groups[0] ? { ordinal: `$(${podVariables.ordinal})`, copyTo: setup?.copyTo } : undefined;
+  const settings: StartStep = {
+    services: Object.fromEntries(groups.map(({ domain, replicas }) => [domain, replicas])),
+    startedFile: `${paths.started}/started`,
+    ...(setup && { setup: { archive: paths.archive, ...own } }),
+  };
+  const { volumeMounts } = pod.container;
+  const start = containerOf({
+    ...step("start", settings, target),
+    env: [ordinalVariable],
+    volumeMounts: [
+      ...readOnly(setup === undefined ? { started: paths.started } : paths),
+      ...(setup === undefined ? [] : [result.mount]),
+      ...volumeMounts.filter(({ name }) => name === dataVolume && own?.copyTo !== undefined),
+    ],
+  });
+  const volumes = [...pod.volumes, { name: "started", configMap: { name: startedName, optional: true } }];
+  if (setup === undefined) return { ...pod, volumes, initContainers: [start] };
+  const archive = { name: "archive", projected: { sources: setupSecrets.map((name) => ({ secret: { name } })) } };
+  return {
+    ...pod,
+    volumes: [...volumes, archive, result.volume],
+    initContainers: [start],
+    container: { ...pod.container, volumeMounts: [...volumeMounts, { ...result.mount, readOnly: true }] },
+  };
+}
+
+export const ordinalVariable = {
+  name: podVariables.ordinal,
+  valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } },
+};

@@ -1,0 +1,56 @@
+import { z } from "zod";
+import { Language, templateField } from "../expressions.ts";
+import type { Finding } from "../fixes.ts";
+import { setupPath } from "../setup.ts";
+import { absolutePath, type PodSection, podLists } from "./custom-pods.ts";
+
+/** The setup command runs once for the whole network, so its placeholders cannot refer to a current pod. */
+export const setupLanguage = new Language(podLists, { forPrograms: true });
+
+export const setupSchema = z
+  .strictObject({
+    command: z
+      .array(templateField(setupLanguage))
+      .min(1)
+      .meta({
+        description:
+          "Command that writes /setup/shared/ and /setup/<ordinal>/. ORRERY_MEMBERS lists the members' host names.",
+        examples: [["sh", "/setup.sh"]],
+      }),
+    copyTo: absolutePath.optional().meta({
+      description: "Folder in the volume that receives a copy of the member's folder when the volume is new.",
+      examples: ["/data"],
+    }),
+  })
+  .meta({
+    description:
+      "Creates keys and a genesis once, in the members' image, before any member starts. A member reads them from /setup/member/ and /setup/shared/.",
+    examples: [{ command: ["sh", "/setup.sh"] }],
+  });
+
+const isInside = (path: string, folder: string): boolean =>
+  `${path}/`.startsWith(`${folder}/`) && !/\/\.\.(\/|$)/.test(path);
+
+/** Finds a `copyTo` outside the volume, and mounts that would collide with the result. */
+export function setupProblems(
+  { setup, volume }: Pick<PodSection, "volume"> & { readonly setup?: z.output<typeof setupSchema> | undefined },
+  groups: readonly (readonly [place: string, pods: PodSection])[],
+): Finding[] {
+  if (setup === undefined) return [];
+  const problems = groups.flatMap(([place, pods]): Finding[] =>
+    Object.entries({ files: Object.keys(pods.files), volume: [pods.volume?.path ?? ""] }).flatMap(([field, paths]) =>
+      paths
+        .filter((path) => isInside(path, setupPath))
+        .map((path) => ({
+          path: `${place}.${field}`,
+          rule: `${path} collides with the result of setup, which is mounted at ${setupPath}.`,
+          fix: `Use a path outside ${setupPath}.`,
+        })),
+    ),
+  );
+  const { copyTo } = setup;
+  if (copyTo === undefined || (volume !== undefined && isInside(copyTo, volume.path))) return problems;
+  const path = "network.setup.copyTo";
+  const fix = volume === undefined ? { "network.volume": { path: copyTo } } : { [path]: volume.path };
+  return [...problems, { path, rule: `${copyTo} is not in the members' volume.`, fix }];
+}

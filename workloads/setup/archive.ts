@@ -1,0 +1,103 @@
+/** The result of the setup command as one archive: a SHA-256 checksum, then a Brotli-compressed list of entries in DAG-CBOR. */
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
+import { decode, encode } from "@ipld/dag-cbor";
+import { setupLimits, setupSecrets } from "../../schema/setup.ts";
+
+/** A file if it has `content`, a symbolic link if it has `target`, and otherwise a folder. Parents precede their children. */
+interface Entry {
+  readonly path: string;
+  readonly mode: number;
+  readonly content?: Uint8Array;
+  readonly target?: string;
+}
+
+const checksumBytes = 32;
+const checksum = (bytes: Uint8Array): Buffer => createHash("sha256").update(bytes).digest();
+
+function requireSize(bytes: number, limit: number, state: string): void {
+  if (bytes <= limit) return;
+  const advice = "Delete what members do not need, or put large files into the image.";
+  throw new Error(`the result of setup exceeds the limit of ${limit / 1e6} MB ${state}. ${advice}`);
+}
+
+/**
+ * Packs the shared folder and the members' folders.
+ *
+ * @returns one part for each Secret; the last parts can be empty
+ * @throws Error if the result is empty, too large, or has files that no member would receive
+ */
+export function pack(root: string, members: number): Buffer[] {
+  const folders = ["shared", ...Array.from({ length: members }, (_, ordinal) => String(ordinal))];
+  const entries: Entry[] = [];
+  let bytes = 0;
+  const add = (path: string): void => {
+    const source = join(root, path);
+    const stats = fs.lstatSync(source);
+    const mode = stats.mode & 0o777;
+    bytes += path.length + (stats.isFile() ? stats.size : 0);
+    requireSize(bytes, setupLimits.files, "before compression");
+    if (stats.isDirectory()) {
+      entries.push({ path, mode });
+      for (const name of fs.readdirSync(source)) add(`${path}/${name}`);
+    } else if (folders.includes(path)) throw new Error(`${source} must be a folder.`);
+    else if (stats.isFile()) entries.push({ path, mode, content: fs.readFileSync(source) });
+    else if (stats.isSymbolicLink()) entries.push({ path, mode, target: fs.readlinkSync(source) });
+    else throw new Error(`${source} is a socket, pipe or device, which cannot be stored. Delete it.`);
+  };
+  const advice = `Write to ${root}/shared/ and ${root}/0/ to ${root}/${members - 1}/, and use /tmp for other files.`;
+  const stray = fs.readdirSync(root).find((name) => !folders.includes(name));
+  if (stray !== undefined)
+    throw new Error(`setup wrote ${join(root, stray)}, which no member would receive. ${advice}`);
+  folders.forEach(add);
+  if (entries.length === folders.length) throw new Error(`setup wrote no files. ${advice}`);
+
+  // The large window stores a file once even if every member has a copy.
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 24 };
+  const compressed = brotliCompressSync(encode(entries), { params });
+  const archive = Buffer.concat([checksum(compressed), compressed]);
+  const { part } = setupLimits;
+  requireSize(archive.length, part * setupSecrets.length, "after compression");
+  return setupSecrets.map((_, index) => archive.subarray(index * part, (index + 1) * part));
+}
+
+/** @throws Error if the parts are not those of one archive */
+export function unpack(parts: readonly Buffer[]): Entry[] {
+  const archive = Buffer.concat(parts);
+  const compressed = archive.subarray(checksumBytes);
+  if (!checksum(compressed).equals(archive.subarray(0, checksumBytes))) {
+    throw new Error(`the Secrets ${setupSecrets.join(", ")} are damaged. Destroy the network to run setup again.`);
+  }
+  return decode(brotliDecompressSync(compressed));
+}
+
+/**
+ * Writes the content of one folder of the archive to `destination`, unless the file `marker` exists. The marker is created
+ * after everything else is on disk, so a copy that a crash or a power failure interrupted is repeated.
+ */
+export function extractOnce(entries: readonly Entry[], folder: string, destination: string, marker: string): void {
+  if (fs.existsSync(marker)) return;
+  const own = entries
+    .filter(({ path }) => path.startsWith(`${folder}/`))
+    .map((entry) => ({ ...entry, path: join(destination, entry.path.slice(folder.length)) }));
+  fs.mkdirSync(destination, { recursive: true });
+  for (const { path, content, target } of own) {
+    fs.rmSync(path, { recursive: true, force: true });
+    if (target !== undefined) fs.symlinkSync(target, path);
+    else if (content !== undefined) fs.writeFileSync(path, content);
+    else fs.mkdirSync(path);
+  }
+  for (const { path, mode, target } of own.toReversed()) if (target === undefined) sync(path, mode);
+  sync(destination);
+  fs.writeFileSync(marker, "", { flush: true });
+  sync(join(marker, ".."));
+}
+
+function sync(path: string, mode?: number): void {
+  const descriptor = fs.openSync(path, "r");
+  if (mode !== undefined) fs.fchmodSync(descriptor, mode);
+  fs.fsyncSync(descriptor);
+  fs.closeSync(descriptor);
+}

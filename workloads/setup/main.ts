@@ -1,0 +1,50 @@
+/**
+ * The steps before a member starts; docs/decisions/0027-setup-is-stored-in-secrets.md describes them. `store` runs in the setup
+ * Job, and `start` is an init container of the members. The second argument has the settings of the step as JSON.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { messageOf } from "../../schema/errors.ts";
+import { type StartStep, type StoreStep, setupPath, setupSecrets } from "../../schema/setup.ts";
+import { extractOnce, pack, unpack } from "./archive.ts";
+import { waitForNames } from "./names.ts";
+
+/** After the first start of the network, another pod may be down, so a restarting pod waits for names only this long. */
+const restartWaitMs = 3_000;
+
+async function storeResult({ namespace, members, inputs }: StoreStep): Promise<void> {
+  const parts = pack(setupPath, members);
+  const { inCluster } = await import("../conductor/api-server.ts"); // these modules would slow every start of a member
+  const { Kubernetes } = await import("../conductor/kubernetes.ts");
+  const { store } = await import("./store.ts");
+  await store(new Kubernetes(await inCluster(process.env)), namespace, inputs, parts);
+}
+
+async function start({ services, startedFile, setup }: StartStep): Promise<void> {
+  if (setup !== undefined) {
+    const { archive, ordinal, copyTo } = setup;
+    const entries = unpack(setupSecrets.map((name) => readFileSync(join(archive, name))));
+    extractOnce(entries, "shared", join(setupPath, "shared"), join(setupPath, ".shared"));
+    if (ordinal !== undefined) {
+      extractOnce(entries, ordinal, join(setupPath, "member"), join(setupPath, ".member"));
+      if (copyTo !== undefined) extractOnce(entries, ordinal, copyTo, join(copyTo, ".orrery-setup"));
+    }
+  }
+  process.stdout.write(`waiting for the names of all pods of ${Object.keys(services).join(", ")}\n`);
+  const hasStarted = async () => {
+    do await delay(restartWaitMs);
+    while (!existsSync(startedFile));
+  };
+  await Promise.race([waitForNames(services), hasStarted()]);
+}
+
+const [step, settings = ""] = process.argv.slice(2);
+process.on("SIGTERM", () => process.exit(1)); // the first process of a container has no default handler
+try {
+  await (step === "store" ? storeResult : start)(JSON.parse(settings));
+  process.exit(0);
+} catch (error) {
+  process.stderr.write(`${messageOf(error)}\n`);
+  process.exit(1);
+}

@@ -1,0 +1,21 @@
+import { lookup } from "node:dns/promises";
+import { setTimeout as delay } from "node:timers/promises";
+
+/** Returns the number of addresses of a name. A name that does not resolve yet has none. */
+const countAddresses = async (name: string): Promise<number> =>
+  (await lookup(`${name}.`, { all: true }).catch(() => [])).length;
+
+/**
+ * Waits until the host names of all pods resolve. Cluster DNS can cache a negative answer for 30 s, which the member's program
+ * would then receive. A pod's name is therefore looked up only after its headless Service has an address for every pod.
+ *
+ * @param services Numbers of pods by the domain of their Service, whose first label is the name of their StatefulSet
+ */
+export async function waitForNames(services: Readonly<Record<string, number>>, count = countAddresses): Promise<void> {
+  for (const [domain, pods] of Object.entries(services)) {
+    while ((await count(domain)) < pods) await delay(250);
+    for (let ordinal = 0; ordinal < pods; ordinal += 1) {
+      while ((await count(`${domain.split(".")[0]}-${ordinal}.${domain}`)) === 0) await delay(250);
+    }
+  }
+}
