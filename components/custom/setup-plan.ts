@@ -20,17 +20,14 @@ export const commonVariables = <Value>(env: Readonly<Record<string, Value>>): Re
     ),
   );
 
-const contains = (text: string, before: string, word: string, after: string): boolean =>
-  new RegExp(`(?<!${before})${word.replaceAll(/\W/g, "\\$&")}(?!${after})`).test(text);
+const escaped = (word: string): string => word.replaceAll(/\W/g, "\\$&");
 
-/** True if a text names a file by its path or its folder. A file also names those in its own folder without a path, as imports do. */
-function namesFile(text: string, path: string, textFolder: string | undefined): boolean {
-  const { dir, name } = posix.parse(path);
-  if (contains(text, "[\\w.-]", path, "\\.?[\\w-]")) return true;
-  for (let folder = dir; folder !== "/"; folder = posix.dirname(folder)) {
-    if (contains(text, "[\\w.-]", folder, "/?\\.?[\\w-]")) return true;
-  }
-  return dir !== "/" && dir === textFolder && contains(text, "\\w", name, "\\w");
+/** Matches a file's path, its name without another folder, one of its folders, or an import of the file as a module. */
+function mentionOf(path: string): RegExp {
+  const { dir, base, name } = posix.parse(path);
+  const folders = dir.split("/").map((_, index, all) => all.slice(0, index + 1).join("/"));
+  const paths = [path, base, ...folders.filter((folder) => folder.length > 1)].map(escaped).join("|");
+  return new RegExp(`(?<![\\w-]/?)(${paths})(?!/?\\.?[\\w-])|(import|from|require|-m)\\W+${escaped(name)}\\b`);
 }
 
 /**
@@ -39,15 +36,15 @@ function namesFile(text: string, path: string, textFolder: string | undefined): 
  */
 export function setupInputs({ command, files, env, replicas }: Setup): Record<string, string> {
   const inputs = new Map([["network.replicas", String(replicas)]]);
-  const visit = (field: string, value: unknown, folder?: string): void => {
+  const visit = (field: string, value: unknown): void => {
     if (inputs.has(field)) return;
     inputs.set(field, `sha256:${shortHash(value, 16)}`);
     if (typeof value !== "string") return;
     for (const [path, content] of Object.entries(files)) {
-      if (namesFile(value, path, folder)) visit(`network.files.${path}`, content, posix.dirname(path));
+      if (mentionOf(path).test(value)) visit(`network.files.${path}`, content);
     }
     for (const [name, one] of Object.entries(env)) {
-      if (contains(value, "\\w", name, "\\w")) visit(`network.env.${name}`, one);
+      if (new RegExp(`\\b${name}\\b`).test(value)) visit(`network.env.${name}`, one);
     }
   };
   visit("network.setup.command", command.join("\0"));

@@ -61,7 +61,10 @@ describe.skipIf(!cluster.available)("a custom network with a setup command", () 
       });
       expect(files["/setup/shared/genesis"]).toMatch(/^644 4200000 /);
     }
-    const { items } = await coreApi(cluster.config()).listNamespacedPod({ namespace, labelSelector: "orrery.dev/group" });
+    const { items } = await coreApi(cluster.config()).listNamespacedPod({
+      namespace,
+      labelSelector: "orrery.dev/group",
+    });
     expect(items.map(({ status }) => status?.containerStatuses?.[0]?.restartCount)).toEqual([0, 0]);
   });
 

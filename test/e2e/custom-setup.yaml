@@ -2,14 +2,14 @@ schema: orrery/v1
 name: setup
 network:
   system: custom
-  image: {packages: [python3]}
+  image: { packages: [python3] }
   replicas: 2
   cpu: 100m
   command: [python3, /node.py, "{members.map(m, m.host).join(',')}"]
-  setup: {command: [python3, /setup.py], copyTo: /data}
-  env: {FAIL: "no", PEER: "{ordinal}"}
-  volume: {path: /data, storage: 64Mi}
-  ports: {gossip: 8080/udp, http: 8080}
+  setup: { command: [python3, /setup.py], copyTo: /data }
+  env: { FAIL: "no", PEER: "{ordinal}" }
+  volume: { path: /data, storage: 64Mi }
+  ports: { gossip: 8080/udp, http: 8080 }
   files:
     /node.conf: first
     /setup.py: |
@@ -49,11 +49,11 @@ network:
               self.send_response(200); self.send_header("Content-Length", len(body)); self.end_headers(); self.wfile.write(body)
       for task in [listen, gossip]: threading.Thread(target=task, daemon=True).start()
       http.server.ThreadingHTTPServer(("", 8080), Handler).serve_forever()
-  operations: {ping: {get: /ping}}
-workload: {operations: {ping: 1}, arrival: {rate: 10/s}, phases: {warmup: 2s, measure: 22s}}
-observe: {logs: true}
+  operations: { ping: { get: /ping } }
+workload: { operations: { ping: 1 }, arrival: { rate: 10/s }, phases: { warmup: 2s, measure: 22s } }
+observe: { logs: true }
 faults:
-  - {at: 1s, kind: partition, for: 5s, links: {isolate: {ordinals: [0]}}}
-  - {at: 10s, kind: wipe, target: {ordinals: [1]}}
+  - { at: 1s, kind: partition, for: 5s, links: { isolate: { ordinals: [0] } } }
+  - { at: 10s, kind: wipe, target: { ordinals: [1] } }
 objectives:
-  - {metric: success_ratio, min: 0.5}
+  - { metric: success_ratio, min: 0.5 }

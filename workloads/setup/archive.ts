@@ -74,25 +74,30 @@ export function unpack(parts: readonly Buffer[]): Entry[] {
 }
 
 /**
- * Writes the content of one folder of the archive to `destination`, unless the file `marker` exists. The marker is created
- * after everything else is on disk, so a copy that a crash or a power failure interrupted is repeated.
+ * Writes the content of one folder of the archive to `destination`, unless the file `marker` exists. Existing files are kept.
+ * Each file appears only when it is complete, and the marker last, so a copy that a power failure interrupted is resumed.
  */
 export function extractOnce(entries: readonly Entry[], folder: string, destination: string, marker: string): void {
   if (fs.existsSync(marker)) return;
-  const own = entries
+  const missing = entries
     .filter(({ path }) => path.startsWith(`${folder}/`))
-    .map((entry) => ({ ...entry, path: join(destination, entry.path.slice(folder.length)) }));
+    .map((entry) => ({ ...entry, path: join(destination, entry.path.slice(folder.length)) }))
+    .filter(({ path }) => fs.lstatSync(path, { throwIfNoEntry: false }) === undefined);
   fs.mkdirSync(destination, { recursive: true });
-  for (const { path, content, target } of own) {
-    fs.rmSync(path, { recursive: true, force: true });
+  const partial = `${marker}.partial`;
+  fs.rmSync(partial, { force: true });
+  for (const { path, mode, content, target } of missing) {
     if (target !== undefined) fs.symlinkSync(target, path);
-    else if (content !== undefined) fs.writeFileSync(path, content);
-    else fs.mkdirSync(path);
+    else if (content === undefined) fs.mkdirSync(path);
+    else {
+      fs.writeFileSync(partial, content);
+      sync(partial, mode);
+      fs.renameSync(partial, path);
+    }
   }
-  for (const { path, mode, target } of own.toReversed()) if (target === undefined) sync(path, mode);
+  for (const { path, mode, content, target } of missing.toReversed()) if (!content && !target) sync(path, mode);
   sync(destination);
   fs.writeFileSync(marker, "", { flush: true });
-  sync(join(marker, ".."));
 }
 
 function sync(path: string, mode?: number): void {

@@ -46,12 +46,12 @@ export async function deploy(
   try {
     await stack.up(connection, loaded, { ...signals, children }, images);
   } catch (error) {
-    if (refusal.signal.aborted) throw refusal.signal.reason;
-    if (signals.command.aborted || !("setup" in loaded.experiment.network)) throw error;
+    const reason = refusal.signal.aborted ? refusal.signal.reason : error;
+    if (signals.command.aborted || !("setup" in loaded.experiment.network)) throw reason;
     const { core, namespace, access } = clusterOf(deployment);
-    const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] })); // `error` reports the cause
+    const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] })); // `reason` reports the cause
     const failure = await failedSetupText(access, items, beganAtMs);
-    throw failure === undefined ? error : new RunFailure(failure);
+    throw failure === undefined ? reason : new RunFailure(failure);
   } finally {
     ended.abort();
     await watching;

@@ -12,11 +12,11 @@ export async function failedSetupText(
   sinceMs: number,
 ): Promise<string | undefined> {
   const pod = pods.find(
-    ({ metadata, status }) => metadata?.labels?.[nameLabel] === setupName && status?.phase === "Failed",
+    ({ metadata, status }) => metadata?.labels?.[nameLabel] === setupName && status?.phase !== "Succeeded",
   );
   const [failure] = pod === undefined ? [] : programFailures(pod, [], sinceMs);
-  if (pod === undefined || failure === undefined) return undefined;
+  if (pod === undefined || failure === undefined || failure.reason === "Completed") return undefined;
   const log: ProgramAccess["log"] = (request) => access.log({ ...request, tailLines: shownLines });
   const text = await explain({ ...access, log }, pod, failure);
-  return `network.setup failed: ${text} No member has started. Run the command again to repeat the setup.`;
+  return `network.setup failed: ${text} Then run the command again.`;
 }

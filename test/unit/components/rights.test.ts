@@ -42,6 +42,7 @@ test("accounts have the rights that the manual lists, and no others", async () =
   const graphs = [
     ...[...systemNames(), "custom-upgrade", "kv-observed"].map((name) => () => graphOf(`${name}.yaml`, {})),
     () => graphOf("kv.yaml", { faults: "[{at: 5s, kind: wipe, target: {role: follower}}]", "observe.logs": "true" }),
+    () => graphOf("custom.yaml", { "network.setup": "{command: [init]}" }),
     () => graphOf("kv-partition.yaml", {}, { networkFaults: "chaos-mesh" }),
   ];
   const found = new Set<string>();
@@ -54,6 +55,6 @@ test("accounts have the rights that the manual lists, and no others", async () =
     for (const pod of withAccount) expect(["conductor", "prometheus"]).toContain(pod.serviceAccountName);
   }
   const page = await readFile("docs/access.md", "utf8");
-  const rows = [...page.matchAll(/^\| (conductor|prometheus) \| (.*) \| .* \|$/gm)];
+  const rows = [...page.matchAll(/^\| (conductor|prometheus|setup) \| (.*) \| .* \|$/gm)];
   expect([...found].sort()).toEqual(rows.map(([, account, rest]) => `ServiceAccount ${account} | ${rest}`).sort());
 });

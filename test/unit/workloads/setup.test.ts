@@ -1,0 +1,131 @@
+import { randomBytes } from "node:crypto";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { setupSecrets } from "../../../schema/setup.ts";
+import { extractOnce, pack, unpack } from "../../../workloads/setup/archive.ts";
+import { waitForNames } from "../../../workloads/setup/names.ts";
+import { store } from "../../../workloads/setup/store.ts";
+import { execute } from "../../support/cli.ts";
+
+let root: string;
+const at = (path: string) => join(root, path);
+const write = (path: string, content: string | Buffer, mode = 0o644) => {
+  fs.mkdirSync(join(at(path), ".."), { recursive: true });
+  fs.writeFileSync(at(path), content, { mode });
+};
+const members = 11;
+const packed = () => pack(at("in"), members);
+const extract = (folder: string) => extractOnce(unpack(packed()), folder, at("out"), at("marker"));
+
+beforeEach(() => {
+  root = fs.mkdtempSync(join(tmpdir(), "orrery-setup-"));
+  for (const folder of ["shared", ...Array(members).keys()]) fs.mkdirSync(at(`in/${folder}`), { recursive: true });
+});
+afterEach(() => fs.rmSync(root, { recursive: true }));
+
+describe("the archive", () => {
+  test("gives a member only its own folder, with modes, empty folders and links", () => {
+    write("in/1/config/key", "one", 0o600);
+    write("in/1/run", "#!/bin/sh", 0o755);
+    write("in/10/other", "ten");
+    fs.mkdirSync(at("in/1/data"), { mode: 0o700 });
+    fs.symlinkSync("/setup/shared/genesis", at("in/1/genesis"));
+    extract("1");
+    expect(fs.readdirSync(at("out"), { recursive: true }).toSorted()).toEqual([
+      "config",
+      "config/key",
+      "data",
+      "genesis",
+      "run",
+    ]);
+    expect(["config/key", "run", "data"].map((path) => fs.statSync(at(`out/${path}`)).mode & 0o777)).toEqual([
+      0o600, 0o755, 0o700,
+    ]);
+    expect(fs.readlinkSync(at("out/genesis"))).toBe("/setup/shared/genesis");
+    expect(fs.readFileSync(at("out/config/key"), "utf8")).toBe("one");
+  });
+
+  test("holds 4 MB of random bytes in parts that fit into Secrets, also with a copy for some members", () => {
+    const genesis = randomBytes(4_200_000);
+    for (const folder of ["shared", "0", "1"]) write(`in/${folder}/genesis`, genesis);
+    expect(Math.max(...packed().map(({ length }) => length))).toBeLessThan(2 ** 20);
+    extract("shared");
+    expect(fs.readFileSync(at("out/genesis")).equals(genesis)).toBe(true);
+  });
+
+  test("keeps the data of a volume, resumes an interrupted copy, and copies only once", () => {
+    for (const name of ["data/state", "data/key"]) write(`in/0/${name}`, "initial");
+    for (const name of ["out/data/state", "out/data/blocks", "marker.partial"]) write(name, "later");
+    extract("0");
+    const contents = ["state", "blocks", "key"].map((name) => fs.readFileSync(at(`out/data/${name}`), "utf8"));
+    expect(contents).toEqual(["later", "later", "initial"]);
+    fs.rmSync(at("out/data/key"));
+    extract("0");
+    expect(fs.existsSync(at("out/data/key"))).toBe(false);
+  });
+
+  test.each([
+    ["in/shared/random", () => randomBytes(8_000_001), /8 MB after compression/],
+    ["in/shared/zeros", () => Buffer.alloc(32_000_001), /32 MB before compression/],
+    ["in/node0/key", () => "key", /node0, which no member would receive/],
+    ["elsewhere", () => "key", /wrote no files/],
+  ])("is refused with %s", (path, content, message) => {
+    write(path, content());
+    expect(packed).toThrow(message);
+  });
+
+  test("is not unpacked from the parts of two results", () => {
+    const [first = [], second = []] = [1, 2].map(() => {
+      write("in/shared/genesis", randomBytes(1_100_000));
+      return packed();
+    });
+    expect(() => unpack([...first.slice(0, 1), ...second.slice(1)])).toThrow(/damaged/);
+  });
+});
+
+describe("storing", () => {
+  async function written(recorded: string | undefined, hasSecret: boolean): Promise<string[]> {
+    const names: string[] = [];
+    const kubernetes = {
+      configMapValue: async () => recorded,
+      hasSecret: async () => hasSecret,
+      applySecret: async (_: string, name: string) => void names.push(name),
+    };
+    await store(kubernetes, "namespace", "inputs", [Buffer.from("a")]);
+    return names;
+  }
+
+  test("replaces a result that no member has used", async () => {
+    expect(await written(undefined, true)).toEqual(setupSecrets);
+  });
+  test("writes the first result of manifests that were applied all at once", async () => {
+    expect(await written("inputs", false)).toEqual(setupSecrets);
+  });
+  test("never replaces a result that members use", async () => {
+    expect(await written("inputs", true)).toEqual([]);
+    await expect(written("other inputs", true)).rejects.toThrow(/different setup/);
+  });
+});
+
+describe("the start of a member", () => {
+  test("looks up the names of pods only after their Service lists them all", async () => {
+    const answers = [0, 1, 2, 1, 0, 1];
+    const asked: string[] = [];
+    await waitForNames({ "member.ns": 2 }, async (name) => answers[asked.push(name) - 1] ?? 1);
+    const [service, first, second] = ["member.ns", "member-0.member.ns", "member-1.member.ns"];
+    expect(asked).toEqual([service, service, service, first, second, second]);
+  });
+
+  test("does not wait for a missing pod after the network has started", async () => {
+    write("started", "");
+    const step = { services: { localhost: 100 }, startedFile: at("started") };
+    const { code, stderr } = await execute(process.execPath, [
+      "workloads/setup/main.ts",
+      "start",
+      JSON.stringify(step),
+    ]);
+    expect(code, stderr).toBe(0);
+  });
+});
