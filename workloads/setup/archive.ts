@@ -1,17 +1,23 @@
-/** The result of the setup command as one archive: a SHA-256 checksum, then a Brotli-compressed list of entries in DAG-CBOR. */
+/** The result of the setup command as one archive: a SHA-256 checksum, then `{entries, contents}` in DAG-CBOR, compressed with gzip. */
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { decode, encode } from "@ipld/dag-cbor";
 import { setupLimits, setupSecrets } from "../../schema/setup.ts";
 
 /** A file if it has `content`, a symbolic link if it has `target`, and otherwise a folder. Parents precede their children. */
-interface Entry {
+interface Entry<Content = Uint8Array> {
   readonly path: string;
   readonly mode: number;
-  readonly content?: Uint8Array;
+  readonly content?: Content | undefined;
   readonly target?: string;
+}
+
+/** `content` is a key of `contents`, so a file is stored once even if every member has a copy. */
+interface Archive {
+  readonly entries: Entry<string>[];
+  readonly contents: Record<string, Uint8Array>;
 }
 
 const checksumBytes = 32;
@@ -31,19 +37,25 @@ function requireSize(bytes: number, limit: number, state: string): void {
  */
 export function pack(root: string, members: number): Buffer[] {
   const folders = ["shared", ...Array.from({ length: members }, (_, ordinal) => String(ordinal))];
-  const entries: Entry[] = [];
+  const { entries, contents }: Archive = { entries: [], contents: {} };
   let bytes = 0;
+  const addContent = (content: Buffer): string => {
+    const key = checksum(content).toString("hex");
+    if (contents[key] === undefined) bytes += content.length;
+    contents[key] = content;
+    return key;
+  };
   const add = (path: string): void => {
     const source = join(root, path);
     const stats = fs.lstatSync(source);
     const mode = stats.mode & 0o777;
-    bytes += path.length + (stats.isFile() ? stats.size : 0);
-    requireSize(bytes, setupLimits.files, "before compression");
+    bytes += path.length;
+    requireSize(bytes + stats.size, setupLimits.files, "before compression");
     if (stats.isDirectory()) {
       entries.push({ path, mode });
       for (const name of fs.readdirSync(source)) add(`${path}/${name}`);
     } else if (folders.includes(path)) throw new Error(`${source} must be a folder.`);
-    else if (stats.isFile()) entries.push({ path, mode, content: fs.readFileSync(source) });
+    else if (stats.isFile()) entries.push({ path, mode, content: addContent(fs.readFileSync(source)) });
     else if (stats.isSymbolicLink()) entries.push({ path, mode, target: fs.readlinkSync(source) });
     else throw new Error(`${source} is a socket, pipe or device, which cannot be stored. Delete it.`);
   };
@@ -54,9 +66,7 @@ export function pack(root: string, members: number): Buffer[] {
   folders.forEach(add);
   if (entries.length === folders.length) throw new Error(`setup wrote no files. ${advice}`);
 
-  // The large window stores a file once even if every member has a copy.
-  const params = { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 24 };
-  const compressed = brotliCompressSync(encode(entries), { params });
+  const compressed = gzipSync(encode({ entries, contents }));
   const archive = Buffer.concat([checksum(compressed), compressed]);
   const { part } = setupLimits;
   requireSize(archive.length, part * setupSecrets.length, "after compression");
@@ -70,7 +80,11 @@ export function unpack(parts: readonly Buffer[]): Entry[] {
   if (!checksum(compressed).equals(archive.subarray(0, checksumBytes))) {
     throw new Error(`the Secrets ${setupSecrets.join(", ")} are damaged. Destroy the network to run setup again.`);
   }
-  return decode(brotliDecompressSync(compressed));
+  const { entries, contents } = decode<Archive>(gunzipSync(compressed));
+  return entries.map(({ content, ...entry }) => ({
+    ...entry,
+    content: content === undefined ? undefined : contents[content],
+  }));
 }
 
 /**

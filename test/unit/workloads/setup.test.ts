@@ -47,9 +47,9 @@ describe("the archive", () => {
     expect(fs.readFileSync(at("out/config/key"), "utf8")).toBe("one");
   });
 
-  test("holds 4 MB of random bytes in parts that fit into Secrets, also with a copy for some members", () => {
+  test("holds 4 MB of random bytes in parts that fit into Secrets, also with a copy for every member", () => {
     const genesis = randomBytes(4_200_000);
-    for (const folder of ["shared", "0", "1"]) write(`in/${folder}/genesis`, genesis);
+    for (const folder of ["shared", ...Array(members).keys()]) write(`in/${folder}/genesis`, genesis);
     expect(Math.max(...packed().map(({ length }) => length))).toBeLessThan(2 ** 20);
     extract("shared");
     expect(fs.readFileSync(at("out/genesis")).equals(genesis)).toBe(true);
