@@ -78,7 +78,7 @@ describe.skipIf(!cluster.available)("a custom network with a setup command", () 
     const outcome = await runExperiment([file, "--results", results, ...set()], env);
     expectVerdict(outcome, "pass");
     expect(outcome.summary.faults).toMatchObject([{ applied: true }, { applied: true }]);
-    expect(await filesOfMembers()).toEqual(first);
+    await expect.poll(filesOfMembers, { timeout: 120_000, interval: 1_000 }).toEqual(first); // the wiped member restarts
 
     const { heard } = await stateOf(0);
     const gaps = heard.slice(1).map((number, index) => number - (heard[index] ?? 0));
