@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Experiment } from "../schema/experiment.ts";
 import { keepsLogs } from "../schema/log-lines.ts";
-import type { Endpoint } from "../schema/run.ts";
+import { type Endpoint, holdName } from "../schema/run.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import { dataRecordName } from "../schema/upgrades.ts";
 import type { ClusterTarget } from "./cluster-target.ts";
@@ -18,11 +18,13 @@ import { createNetwork, createOutside, programsOf, securityOf, storedData } from
 import { ChaosMeshLinks, withProbes } from "./workload/chaos-mesh.ts";
 import { Conductor, conductorSelector, driverSelector } from "./workload/conductor.ts";
 import { FaultAgents } from "./workload/fault-agents.ts";
+import { withHolds } from "./workload/holds.ts";
 import {
   changesLinks,
   changesNodes,
   faultsNeed,
   hitsByAgent,
+  holdsMembers,
   requiredExpressions,
   upgradesMembers,
 } from "./workload/run-spec.ts";
@@ -104,10 +106,13 @@ export class Simulation extends pulumi.ComponentResource {
     const { telemetry } = watching;
     const callers = [driverSelector(experiment.name), conductorSelector(experiment.name)];
     const isMeasuredInside = changesLinks(experiment) && target.networkFaults === "chaos-mesh";
+    const holds = holdsMembers(experiment);
+    if (holds) new k8s.core.v1.ConfigMap(`${name}-holds`, { metadata: { ...metadata, name: holdName } }, inside);
+    const additions = [...(isMeasuredInside ? [withProbes(target)] : []), ...(holds ? [withHolds(target)] : [])];
     const network = createNetwork(
       "network",
       { experiment, target, namespace, rootSecret, callers, telemetry, deployed, connector },
-      isMeasuredInside ? { ...inside, transformations: [withProbes(target)] } : inside,
+      { ...inside, transformations: additions },
     );
     const members = systemOf(experiment.network).members(experiment.network);
     const conductor = new Conductor(
@@ -121,6 +126,7 @@ export class Simulation extends pulumi.ComponentResource {
         rootSecret,
         keepsLogs: keepsLogs(experiment),
         wipes: faultsNeed(experiment, "volume-deletion"),
+        holds,
         upgrades: upgradesMembers(experiment),
       },
       inside,

@@ -44,7 +44,7 @@ type Fault = Experiment["faults"][number];
 
 /** Refuses what begins or ends when nothing is measured any more. */
 function timeProblems(
-  { at, for: lasts = 0 }: { readonly at: number; readonly for?: number },
+  { at, for: lasts = 0 }: { readonly at: number; readonly for?: number | undefined },
   path: string,
   phases: Experiment["workload"]["phases"],
 ): Finding[] {

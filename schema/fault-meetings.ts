@@ -4,9 +4,9 @@ import { type Finding, orMore } from "./fixes.ts";
 
 interface Fault {
   readonly kind: string;
-  /** Both in ms, after the measure phase began; a kill lasts no time of its own. */
+  /** Both in ms, after the measure phase began; `for` is absent if members restart at once. */
   readonly at: number;
-  readonly for?: number;
+  readonly for?: number | undefined;
   readonly repeat?: Repeat;
   readonly target: WrittenTarget;
 }

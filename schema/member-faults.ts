@@ -9,10 +9,14 @@ const define = <Fields extends z.core.$ZodShape, Stored extends z.core.$ZodShape
 
 const restarts = { state: "gone", back: "ready again", isAway: true, isReplaced: true, erases: "memory" } as const;
 
+const downtime = {
+  for: faultDuration("How long the members stay down. Without it, they restart at once.").optional(),
+};
+
 const kill = define({
   description:
     "Kill pods with SIGKILL. Kubernetes starts new pods on the same volumes. The node keeps running and keeps writes that were not synced to disk, so a kill cannot detect a missing fsync.",
-  fields: {},
+  fields: downtime,
   ...{ ...restarts, done: "killed" },
   canLoseData: true,
   search: { rank: 0 },
@@ -74,7 +78,7 @@ const rewire = define({
 
 const wipe = define({
   description: "Delete the volumes of members and kill their pods, so that they restart with empty disks.",
-  fields: {},
+  fields: downtime,
   ...{ ...restarts, done: "wiped", erases: "volumes" },
   canLoseData: true,
   needs: ["volumes", "volume-deletion"],
@@ -84,7 +88,7 @@ const wipe = define({
 const power = define({
   description:
     "Simulate a power failure: members lose the writes that they have not synced to disk. Each volume needs a separate file system.",
-  fields: {},
+  fields: downtime,
   ...{ ...restarts, done: "powered off" },
   canLoseData: true,
   needs: ["volumes", "own-file-system", "agents", "privileged-agents"],

@@ -73,6 +73,9 @@ export interface PodCommand {
 /** The shell in a container of its own that every member's pod has, for faults. */
 export const podShell: PodCommand = { container: "shell", command: ["/bin/busybox", "sh"] };
 
+/** The name of the init container that keeps a member down, and of the ConfigMap that lists such members. */
+export const holdName = "orrery-hold";
+
 /** Duration; absent for kinds that happen at once. */
 const faultForMs = z.number().positive().optional();
 
@@ -287,6 +290,8 @@ export const faultEvidenceSchema = z.strictObject({
       crashed: z.boolean().optional(),
       /** The claims on its volumes before and after it was wiped; null for one that was not seen again. */
       claims: z.array(z.strictObject({ name: z.string(), uid: z.string(), newUid: z.string().nullable() })).optional(),
+      /** From when it was stopped until it was allowed to start; null where not proved. Present if it was to be kept down. */
+      down: z.strictObject({ fromMs: z.number().nullable(), untilMs: z.number().nullable() }).optional(),
       /** Its processes were stopped and resumed in the container they had; there for pauses only. */
       paused: z.boolean().optional(),
       /** CPU limits of its slowed containers before the fault, in cores; null for no limit. */

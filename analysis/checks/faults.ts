@@ -43,7 +43,7 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protoco
     checkVersions(planned, evidence, run, found);
   } else if ("target" in planned) {
     checkTarget(planned, evidence, found);
-    if (planned.forMs === undefined) checkRestart(planned, evidence, found);
+    if (planned.forMs === undefined || faultTraits[planned.kind].isReplaced) checkRestart(planned, evidence, found);
     else checkDuration(planned, evidence, found);
   }
   const { warmupMs, measureMs } = run.spec.phases;
@@ -106,10 +106,17 @@ function checkTarget(planned: PlannedMemberFault, { members }: FaultEvidence, fo
   }
 }
 
-/** Checks that the affected members restarted, in a new pod if theirs was deleted. */
+/** Checks that the affected members restarted, in a new pod if theirs was deleted, and after the requested downtime. */
 function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, found: Findings): void {
   const name = faultName(planned);
-  for (const { pod, uid, replacementUid, goneAtMs, readyAtMs } of members) {
+  const { forMs } = planned;
+  for (const { pod, uid, replacementUid, goneAtMs, readyAtMs, down } of members) {
+    if (forMs !== undefined) {
+      const downMs = down?.fromMs == null || down.untilMs === null ? 0 : down.untilMs - down.fromMs;
+      const text = `${name}: ${pod} was kept down for ${formatMs(downMs)} instead of ${formatMs(forMs)}.`;
+      if (downMs < forMs) found.failure(text, fixes.look);
+      else if (downMs - forMs > thresholds.downtimeOverrunMs) found.warning(text, fixes.overran);
+    }
     if (replacementUid === uid) found.failure(`${name}: ${pod} was not replaced.`, fixes.look);
     if (goneAtMs !== null && readyAtMs === null) {
       found.warning(`${name}: ${pod} was not ready again before the run ended.`, fixes.measureLonger);

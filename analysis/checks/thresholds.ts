@@ -46,6 +46,8 @@ export const thresholds = {
   faultDelayMs: 1_000,
   /** A paused member may answer again this long after it was to. */
   pauseOverrunMs: 1_000,
+  /** A member may be kept down this much longer than requested, because its pod has to be replaced first. */
+  downtimeOverrunMs: 5_000,
   /** Recomputing p99 from events must give the histogram's within its resolution. */
   histogramResolution: 1 / 1024,
 } as const;

@@ -155,8 +155,9 @@ function faults(summary: Summary): Section | null {
       ms == null || actedAtMs === null ? [] : [[actedAtMs + ms, what]];
     const events: Seen[] = [
       [actedAtMs, fault.leaderBefore === null ? "injected" : `injected; leader was ${fault.leaderBefore}`],
-      ...fault.members.flatMap(({ pod, goneAtMs, readyAtMs }): Seen[] => [
+      ...fault.members.flatMap(({ pod, goneAtMs, readyAtMs, down }): Seen[] => [
         [goneAtMs, `${pod} ${faultTraits[fault.kind].state}`],
+        ...(down === undefined ? [] : [[down.untilMs, `${pod} allowed to start`] satisfies Seen]),
         [readyAtMs, `${pod} ${faultTraits[fault.kind].back}`],
       ]),
       // A leader whose links were changed may well stay one.

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Resizable } from "../../schema/members.ts";
+import { holdName } from "../../schema/run.ts";
 import { dataRecordName } from "../../schema/upgrades.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { replacedOnChange } from "../kubernetes/await.ts";
@@ -41,6 +42,8 @@ export interface ConductorArgs {
   readonly keepsLogs?: boolean;
   /** It deletes members' volumes. @default false */
   readonly wipes?: boolean;
+  /** It keeps members down. @default false */
+  readonly holds?: boolean;
   /** It gives members another version. @default false */
   readonly upgrades?: boolean;
 }
@@ -100,6 +103,9 @@ export class Conductor extends pulumi.ComponentResource {
       ...(resizable === undefined ? [] : scalingRules(resizable)),
       ...(args.wipes === true
         ? [{ apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["get", "delete"] }]
+        : []),
+      ...(args.holds === true
+        ? [{ apiGroups: [""], resources: ["configmaps"], resourceNames: [holdName], verbs: ["patch"] }]
         : []),
       ...(args.upgrades === true ? upgradeRules : []),
       ...(args.keepsLogs === true ? [{ apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }] : []),

@@ -138,6 +138,10 @@ export const changesLinks = ({ network, faults }: Experiment): boolean =>
 export const faultsNeed = ({ faults }: Experiment, need: FaultNeed): boolean =>
   faults.some(({ kind }) => kindNeeds(kind, need));
 
+/** True if a fault keeps members down, which needs an init container in their pods. */
+export const holdsMembers = ({ faults }: Experiment): boolean =>
+  faults.some((fault) => faultTraits[fault.kind].isReplaced && "for" in fault && fault.for !== undefined);
+
 /** True if the experiment has member faults that the agents on the nodes inject. */
 export const hitsByAgent = (experiment: Experiment): boolean => faultsNeed(experiment, "agents");
 

@@ -15,7 +15,7 @@ export interface FaultChoice {
   /** Unique within a search, for example `kill leader`. */
   readonly name: string;
   readonly fault: WrittenFault;
-  /** The fault has a duration; other faults are instantaneous. */
+  /** The fault requires a duration. The search gives none to other faults, so their members restart at once. */
   readonly lasts: boolean;
   /** The targeted members lose their data and must recover it from the other members. */
   readonly forgets: boolean;
@@ -47,7 +47,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   const isKept = keepsData(experiment, system);
   const usual = [...system.faults, ...linkFaultKinds].filter((kind) => !faultTraits[kind].search.isOptIn);
   return (kinds ?? usual).flatMap((kind) => {
-    const fields = fieldsOf(nodes, kind);
+    const { fields, required } = fieldsOf(nodes, kind);
     const { erases, search } = faultTraits[kind];
     const forgets = erases === "volumes" || (erases === "memory" && !isKept);
     const minority = Math.max(1, Math.floor((system.members(experiment.network) - 1) / 2));
@@ -58,7 +58,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
           const fault = { kind, ...place.fields, ...own };
           return {
             name: [kind, place.name, name].filter((part) => part !== "").join(" "),
-            ...{ fault, forgets, lasts: "for" in fields },
+            ...{ fault, forgets, lasts: required.includes("for") },
             rank: place.rank + search.rank,
           };
         }),
@@ -85,11 +85,12 @@ const keepsData = ({ network }: Experiment, { faults, faultProblems }: AnySystem
   faults.some((kind) => faultTraits[kind].erases === "volumes" && !faultProblems?.(network, [{ kind }]).length);
 
 /** The fields that a kind of fault has in the schema. */
-function fieldsOf(nodes: readonly JsonSchema[], kind: WrittenFaultKind): Readonly<Record<string, JsonSchema>> {
+function fieldsOf(nodes: readonly JsonSchema[], kind: WrittenFaultKind) {
   const node = nodes.find(
     ({ properties }) => isNode(properties) && isNode(properties.kind) && properties.kind.const === kind,
   );
-  return (node?.properties ?? {}) as Readonly<Record<string, JsonSchema>>;
+  const fields = (node?.properties ?? {}) as Readonly<Record<string, JsonSchema>>;
+  return { fields, required: (node?.required ?? []) as readonly string[] };
 }
 
 const sharedFields = ["kind", "at", "for", "repeat", "target", "links"];

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type FaultEvidence, linkProbes, podShell } from "../../schema/run.ts";
+import { type FaultEvidence, holdName, linkProbes, podShell } from "../../schema/run.ts";
 
 /** A pod as the conductor sees it. */
 export interface Pod {
@@ -8,6 +8,8 @@ export interface Pod {
   /** Absent until the scheduler has chosen one. */
   readonly node?: string | undefined;
   readonly ready: boolean;
+  /** The state of the init container that keeps a member down; absent if the pod has none. */
+  readonly hold?: "pending" | "running" | "ended" | undefined;
   /** A container of it was ended by SIGKILL, as the kubelet saw it. */
   readonly killed: boolean;
   /** Name of the settings that it was made from. */
@@ -142,7 +144,10 @@ function troubleOf({ name, state, lastState }: z.output<typeof containerStatus>)
 export function podOf(pod: PodObject): Pod {
   const { metadata, spec, status } = pod;
   const containers = (status?.containerStatuses ?? []).filter(isMember);
+  const held = status?.initContainerStatuses?.find(({ name }) => name === holdName)?.state;
+  const hold = held?.running ? "running" : held?.terminated ? "ended" : "pending";
   return {
+    ...(spec.initContainers?.some(({ name }) => name === holdName) && { hold }),
     name: metadata.name,
     uid: metadata.uid,
     node: spec.nodeName,

@@ -107,6 +107,8 @@ class Kubelet implements FaultKubernetes {
     this.wiped = this.obeys;
   };
 
+  changeConfigMap: Kubernetes["changeConfigMap"] = async () => expect.fail("a fault without `for` holds no pod");
+
   resize: Kubernetes["resize"] = async () => expect.fail("a kill changes no CPU");
 
   async #replace(): Promise<void> {

@@ -62,6 +62,7 @@ class Network {
         resize: async () => expect.fail("a pause changes no CPU"),
         claims: async () => expect.fail("a pause asks for no claims"),
         deleteClaim: async () => expect.fail("a pause deletes no claim"),
+        changeConfigMap: async () => expect.fail("a pause holds no pod"),
         exec: async (_, pod, command) => {
           expect(command).toEqual(pauseFor(300));
           return await this.exec(pod, 300);

@@ -8,7 +8,10 @@ import type { AskRole, RoleWatch } from "./role-watch.ts";
 /** The means to carry out a fault. */
 export interface FaultContext {
   readonly spec: RunSpec;
-  readonly kubernetes: Pick<Kubernetes, "pod" | "lastState" | "delete" | "exec" | "resize" | "claims" | "deleteClaim">;
+  readonly kubernetes: Pick<
+    Kubernetes,
+    "pod" | "lastState" | "delete" | "exec" | "resize" | "claims" | "deleteClaim" | "changeConfigMap"
+  >;
   readonly role: AskRole;
   readonly rewire?: ConnectorModule["rewire"];
   readonly byAgent: HitByAgent;

@@ -67,7 +67,10 @@ async function end(context: FaultContext, evidence: Evidence, pod: Pod, crashBy:
   const begin = () => {
     removal ??= remove(context, evidence, pod);
   };
-  const said = await crashBy(context, member, pod, begin);
+  const said = await crashBy(context, member, pod, () => {
+    if (member.down !== undefined) member.down.fromMs ??= context.now();
+    begin();
+  });
   if (removal === undefined) evidence.reason = `${pod.name} could not be made to crash: ${said}`;
   begin();
   await removal;

@@ -2,6 +2,7 @@ import type { MemberFaultKind } from "../../../schema/faults.ts";
 import { clock } from "./clock.ts";
 import type { FaultProgram } from "./context.ts";
 import { disk } from "./disk.ts";
+import { withDowntime } from "./downtime.ts";
 import { kill } from "./kill.ts";
 import { memory } from "./memory.ts";
 import { pause } from "./pause.ts";
@@ -12,4 +13,7 @@ import { wipe } from "./wipe.ts";
 
 type Programs = Readonly<Record<MemberFaultKind, FaultProgram>>;
 /** The program that injects and verifies each kind of member fault. */
-export const faultPrograms: Programs = { kill, pause, slow, rewire, wipe, power, clock, disk, memory };
+export const faultPrograms: Programs = {
+  ...{ kill: withDowntime(kill), wipe: withDowntime(wipe), power: withDowntime(power) },
+  ...{ pause, slow, rewire, clock, disk, memory },
+};

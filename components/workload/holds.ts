@@ -1,0 +1,43 @@
+import type * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+import { holdName, podShell } from "../../schema/run.ts";
+import type { ClusterTarget } from "../cluster-target.ts";
+import { containerOf, podNameVariable, readOnly, resources } from "../kubernetes/pod.ts";
+
+const holdsPath = "/run/orrery/holds";
+
+/** Waits while the file of this pod has a time in the future, in seconds since 1970. SIGTERM ends the wait. */
+export const holdScript = `trap "exit 0" TERM
+while [ -f "$0/$POD_NAME" ]; do
+  read -r expiry < "$0/$POD_NAME"
+  [ "$expiry" -gt "$(/bin/busybox date +%s)" ] || break
+  sleep 1 &
+  wait
+done`;
+
+/**
+ * Adds a first init container to the pods of members, by which the conductor keeps a member down. It exits at once unless the
+ * ConfigMap of the same name lists the pod. See docs/decisions/0028-an-init-container-holds-members-down.md.
+ */
+export const withHolds =
+  (target: ClusterTarget): pulumi.ResourceTransformation =>
+  ({ props, opts }) => {
+    const { template } = props.spec ?? {};
+    const containers: readonly k8s.types.input.core.v1.Container[] = template?.spec?.containers ?? [];
+    if (!containers.some(({ name }) => name === podShell.container)) return undefined;
+    const hold = containerOf({
+      name: holdName,
+      image: target.images("shell"),
+      command: [...podShell.command, "-c", holdScript, holdsPath],
+      env: [podNameVariable("POD_NAME")],
+      resources: resources(0.001, 16 * 2 ** 20, 0.5),
+      volumeMounts: readOnly({ [holdName]: holdsPath }),
+    });
+    const { initContainers = [], volumes = [] } = template.spec;
+    const pod = {
+      ...template.spec,
+      initContainers: [hold, ...initContainers],
+      volumes: [...volumes, { name: holdName, configMap: { name: holdName, optional: true } }],
+    };
+    return { props: { ...props, spec: { ...props.spec, template: { ...template, spec: pod } } }, opts };
+  };

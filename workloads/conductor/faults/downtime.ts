@@ -1,0 +1,105 @@
+/** Keeps members down by the init container of their next pod; docs/decisions/0028 describes the mechanism. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { log } from "../../../nodes/shared/log.ts";
+import { messageOf } from "../../../schema/errors.ts";
+import { holdName, podShell } from "../../../schema/run.ts";
+import { type Evidence, type FaultContext, type FaultProgram, observe } from "./context.ts";
+import { wordsOf } from "./processes.ts";
+
+const pollMs = 100;
+/** A hold expires this long after its planned end. Until then the conductor releases it, and thereby proves it. */
+export const expiryMs = 30_000;
+/** The status of a pod is at most this old. */
+const statusLagMs = 10_000;
+
+/** Only the hold runs in a pod that is held, so the signal reaches nothing else. */
+const releaseCommand = { container: holdName, command: [...podShell.command, "-c", "echo released; kill -TERM -1"] };
+
+type Member = Evidence["members"][number];
+type Means = Pick<FaultContext, "spec" | "kubernetes" | "now" | "over">;
+
+/** Makes the next pods with these names wait until a time, or not at all for null. */
+export async function setHolds({ kubernetes, spec }: Means, pods: readonly string[], untilMs: number | null) {
+  const expiry = untilMs === null ? null : `${Math.ceil(untilMs / 1000)}`;
+  await kubernetes.changeConfigMap(spec.pods.namespace, holdName, Object.fromEntries(pods.map((pod) => [pod, expiry])));
+}
+
+/**
+ * Lets a member start. The member's own containers cannot have started while the init container runs, so a command that runs in
+ * that container proves the downtime.
+ *
+ * @returns the last time at which the member is known not to have started; null if it had already started
+ */
+export async function release(context: Means, { pod: name, uid }: Pick<Member, "pod" | "uid">): Promise<number | null> {
+  const { kubernetes, spec, now, over } = context;
+  const fromMs = now();
+  let downAtMs: number | null = null;
+  const warn = (error: unknown) => log("warn", "a member is not released yet", { pod: name, reason: messageOf(error) });
+  while (now() < fromMs + (over.aborted ? statusLagMs : expiryMs)) {
+    const atMs = now();
+    try {
+      const pod = await kubernetes.pod(spec.pods.namespace, name);
+      const hasStarted = pod !== undefined && pod.uid !== uid && pod.hold !== "pending" && pod.hold !== "running";
+      if (hasStarted) break;
+      if (pod?.uid !== uid && atMs > fromMs + statusLagMs) downAtMs = atMs - statusLagMs; // The pod is slow to start.
+      if (pod?.hold === "running") {
+        const end = await kubernetes.exec(spec.pods.namespace, name, releaseCommand);
+        if (end.output !== "released") throw new Error(wordsOf(end));
+        downAtMs = atMs;
+        break;
+      }
+    } catch (error) {
+      warn(error);
+    }
+    await sleep(pollMs);
+  }
+  await setHolds(context, [name], null).catch(warn); // The hold expires in any case.
+  return downAtMs;
+}
+
+/** Adds `for` to a fault that replaces pods. */
+export function withDowntime(program: FaultProgram): FaultProgram {
+  return {
+    ...program,
+    act: async (context, evidence, pods, watch) => {
+      if (evidence.forMs === undefined) return await program.act(context, evidence, pods, watch);
+      const lacking = pods.find(({ hold }) => hold === undefined);
+      if (lacking !== undefined) throw new Error(`${lacking.name} has no init container ${holdName} to keep it down`);
+      for (const member of evidence.members) member.down = { fromMs: null, untilMs: null };
+      await context.save(evidence);
+      const names = pods.map(({ name }) => name);
+      await setHolds(context, names, context.now() + evidence.forMs + expiryMs);
+      const failed = new AbortController();
+      const releases = releaseOnTime({ ...context, over: AbortSignal.any([context.over, failed.signal]) }, evidence);
+      try {
+        await program.act(context, evidence, pods, watch);
+      } finally {
+        failed.abort();
+        await releases;
+      }
+    },
+    follow: async (context, evidence, watch) => {
+      await Promise.all([program.follow(context, evidence, watch), releaseOnTime(context, evidence)]);
+    },
+    hit: (member) => program.hit(member) && member.down?.untilMs !== null,
+  };
+}
+
+/** Releases each member when it has been down for the requested time, or when the run is over. */
+async function releaseOnTime(context: FaultContext, evidence: Evidence): Promise<void> {
+  const { forMs = 0, actedAtMs } = evidence;
+  await Promise.all(
+    evidence.members.map(async (member) => {
+      const { down } = member;
+      if (down?.untilMs !== null) return;
+      const endsAtMs = () => (down.fromMs ?? actedAtMs ?? 0) + forMs;
+      while (context.now() < endsAtMs() && !context.over.aborted && member.readyAtMs === null) await sleep(pollMs / 5);
+      const untilMs = await release(context, member);
+      if (down.fromMs !== null && untilMs !== null && untilMs >= endsAtMs()) {
+        down.untilMs = untilMs;
+        observe(evidence, context, `${member.pod} may start after ${Math.round(untilMs - down.fromMs)} ms of downtime`);
+      } else if (down.fromMs !== null) evidence.reason = `${member.pod} was not observed to stay down for ${forMs} ms`;
+      await context.save(evidence);
+    }),
+  );
+}
