@@ -2,7 +2,7 @@ import { checkersOf } from "../checkers/index.ts";
 import { actionProblems, changesOfNumber } from "./actions.ts";
 import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
-import { meetingProblems } from "./fault-meetings.ts";
+import { lateStartProblems, meetingProblems } from "./fault-meetings.ts";
 import { occurrences } from "./fault-times.ts";
 import { faultTraits } from "./faults.ts";
 import { toProblem } from "./fix-text.ts";
@@ -31,6 +31,7 @@ export function crossFieldProblems(experiment: Experiment): Problem[] {
     ...measuredMemberProblems(experiment),
     ...stageProblems(workload),
     ...(network.links === undefined ? [] : linkProblems("all", membersOf(experiment, system), "network.links")),
+    ...lateStartProblems(faults, system.members(network)),
     ...meetingProblems(faults, system.members(network)),
     ...objectiveProblems(experiment, system),
     ...checkersOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),

@@ -27,6 +27,10 @@ export interface FaultTraits {
   readonly isReplaced?: boolean;
   /** The member restarts without its in-memory state, or without its volumes as well. */
   readonly erases?: "memory" | "volumes";
+  /** The member is down from before the load until the fault acts. */
+  readonly startsLate?: boolean;
+  /** A fault that replaces the member's pod may start during this one, and ends it. */
+  readonly endsWithPod?: boolean;
   /** An action changes the number of members, or their version one member at a time. */
   readonly changes?: "membership" | "version";
   /** Timestamps that members report are wrong during the fault. */

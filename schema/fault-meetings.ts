@@ -1,9 +1,9 @@
 import { occurrences, type Repeat } from "./fault-times.ts";
-import { countOfShare, countOfTarget, type WrittenTarget } from "./faults.ts";
-import { type Finding, orMore } from "./fixes.ts";
+import { countOfShare, countOfTarget, type FaultKind, faultTraits, type WrittenTarget } from "./faults.ts";
+import { type Finding, found, orMore } from "./fixes.ts";
 
 interface Fault {
-  readonly kind: string;
+  readonly kind: FaultKind;
   /** Both in ms, after the measure phase began; `for` is absent if members restart at once. */
   readonly at: number;
   readonly for?: number | undefined;
@@ -25,33 +25,67 @@ const endOf = (fault: Pick<Fault, "at" | "for">): number => fault.at + (fault.fo
 export const overlap = (one: Pick<Fault, "at" | "for">, other: Pick<Fault, "at" | "for">): boolean =>
   one.at < endOf(other) && other.at < endOf(one);
 
+const countOf = ({ target }: Fault, members: number): number =>
+  "share" in target ? countOfShare(target.share, members) : countOfTarget(target);
+
+/** A fault needs this long to be verified, before a crash may end it. */
+const verificationMs = 2_000;
+
+/** True if the second fault crashes a member in a way that ends the first. */
+const ends = (first: Fault, { kind }: Fault): boolean =>
+  faultTraits[first.kind].endsWithPod === true && faultTraits[kind].isReplaced === true;
+
+/** Rejects late starts that cannot be prepared before the load. */
+export function lateStartProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
+  let late = 0;
+  return written.flatMap((fault, position) => {
+    if (!("target" in fault) || !faultTraits[fault.kind].startsLate) return [];
+    const [target, repeat] = [`faults[${position}].target`, `faults[${position}].repeat`];
+    const fix = { [target]: { ordinals: [members - 1] } };
+    late += countOf(fault, members);
+    return found(
+      "role" in fault.target && { path: target, rule: "a member that has not started has no role.", fix },
+      late >= members && { path: target, rule: "at least one member must run from the beginning.", fix },
+      fault.repeat !== undefined && { path: repeat, rule: "a member starts only once.", fix: { [repeat]: null } },
+    );
+  });
+}
+
 /**
  * Rejects faults that must overlap on one member: each would undo the other, so neither could be verified. Faults that
  * can choose among members avoid each other.
+ *
+ * @param composes Allows a crash to end a fault that has lasted long enough to be verified.
  */
-export function meetingProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
-  const faults = written.flatMap((fault, position) =>
-    "target" in fault ? occurrences(fault).map((one) => ({ ...one, position })) : [],
-  );
+export function meetingProblems(written: readonly (Fault | LinkFault)[], members: number, composes = true): Finding[] {
+  const faults = written.flatMap((fault, position) => {
+    if (!("target" in fault)) return [];
+    if (faultTraits[fault.kind].startsLate) return { ...fault, at: -1, for: fault.at + 1, position };
+    return occurrences(fault).map((one) => ({ ...one, position }));
+  });
+  const freeAt = (other: Fault, fault: Fault) =>
+    composes && ends(other, fault) ? other.at + verificationMs : endOf(other);
   return faults.flatMap((fault, index) => {
     const { target } = fault;
     const lasting = faults.filter(
       (other, place) =>
-        place !== index && endOf(other) > fault.at && (other.at < fault.at || (other.at === fault.at && place < index)),
+        place !== index &&
+        freeAt(other, fault) > fault.at &&
+        (other.at < fault.at || (other.at === fault.at && place < index)),
     );
     const named = "ordinals" in target ? target.ordinals : [];
     const same = lasting.find(
       (other) => "ordinals" in other.target && other.target.ordinals.some((ordinal) => named.includes(ordinal)),
     );
-    const countOf = ({ target: one }: Fault): number =>
-      "share" in one ? countOfShare(one.share, members) : countOfTarget(one);
-    const hit = [fault, ...lasting].reduce((sum, one) => sum + countOf(one), 0);
+    const hit = [fault, ...lasting].reduce((sum, one) => sum + countOf(one, members), 0);
     if (lasting.length === 0 || (same === undefined && hit <= members)) return [];
-    const until = Math.max(...lasting.map(endOf));
+    const until = Math.max(...lasting.map((other) => freeAt(other, fault)));
     const rule =
       same === undefined
         ? `${hit} members would be hit at the same time, and there are ${members}.`
-        : `the same member is hit by faults[${same.position}] (${same.kind}) at that time, or is still recovering from it.`;
+        : ends(same, fault)
+          ? `it would end faults[${same.position}] (${same.kind}) on the same member before that fault can be verified.`
+          : `the same member is hit by faults[${same.position}] (${same.kind}) at that time, or is still recovering from it.`;
     const other = same === undefined ? "hit fewer" : "hit another member";
     const path = `faults[${fault.position}].at`;
     return [{ path, rule, fix: [{ [path]: orMore(`${until}ms`) }, other] }];

@@ -33,7 +33,7 @@ const pause = define({
       examples: ["10s"],
     }),
   },
-  ...{ done: "paused", state: "silent", back: "answers again", isAway: true },
+  ...{ done: "paused", state: "silent", back: "answers again", isAway: true, endsWithPod: true },
   canLoseData: true,
   search: { rank: 0 },
   problems: ({ for: ms }, path) => {
@@ -53,7 +53,7 @@ const slow = define({
     }),
   },
   stored: { cpu: z.number().positive() },
-  ...{ done: "slowed down", state: "slow", back: "CPU limit restored" },
+  ...{ done: "slowed down", state: "slow", back: "CPU limit restored", endsWithPod: true },
   canLoseData: false,
   search: { rank: 1 },
   problems: ({ cpu }, place, { cpuLimit }) => {
@@ -111,7 +111,7 @@ const clock = define({
   },
   stored: { clock: z.strictObject({ offsetMs: z.number(), drift: z.number() }) },
   plan: ({ offset = 0, drift = 0 }) => ({ clock: { offsetMs: offset, drift } }),
-  ...{ done: "given a skewed clock", state: "on a skewed clock", back: "clock restored" },
+  ...{ done: "given a skewed clock", state: "on a skewed clock", back: "clock restored", endsWithPod: true },
   label: ({ clock: { offsetMs, drift } = { offsetMs: 0, drift: 0 } }, { ms, ratio }) => {
     const offset = offsetMs === 0 ? [] : `${ms(Math.abs(offsetMs))} ${offsetMs < 0 ? "behind" : "ahead"}`;
     const speed = drift === 0 ? [] : `${ratio(Math.abs(drift))} too ${drift < 0 ? "slow" : "fast"}`;
@@ -154,7 +154,7 @@ const disk = define({
     }),
   },
   plan: (fields) => ({ disk: fields }),
-  ...{ done: "given a faulty disk", state: "on a faulty disk", back: "disk restored" },
+  ...{ done: "given a faulty disk", state: "on a faulty disk", back: "disk restored", endsWithPod: true },
   label: ({ disk: { sync, writes, hangs } = {} }, { ms }) => {
     const effect = (value: string | number): string =>
       typeof value === "number" ? `take ${ms(value)} longer` : value === "full" ? "find no space" : "fail";
@@ -181,5 +181,15 @@ const memory = define({
   search: { rank: 0 },
 });
 
+const start = define({
+  description:
+    "Start members late. Before the load of every run, their volumes are deleted as by `wipe`, and they stay down until `at`.",
+  fields: {},
+  ...{ done: "started", state: "down", back: "ready", isAway: true, isReplaced: true, startsLate: true },
+  canLoseData: false, // The members are empty before the first write.
+  needs: ["volume-deletion"],
+  search: { rank: 1, isOptIn: true },
+});
+
 /** Every fault that targets members. README.md describes how to add one. */
-export const memberFaults = { kill, pause, slow, rewire, wipe, power, clock, disk, memory };
+export const memberFaults = { kill, pause, slow, rewire, wipe, power, clock, disk, memory, start };

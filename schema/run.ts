@@ -292,6 +292,8 @@ export const faultEvidenceSchema = z.strictObject({
       claims: z.array(z.strictObject({ name: z.string(), uid: z.string(), newUid: z.string().nullable() })).optional(),
       /** From when it was stopped until it was allowed to start; null where not proved. Present if it was to be kept down. */
       down: z.strictObject({ fromMs: z.number().nullable(), untilMs: z.number().nullable() }).optional(),
+      /** Another fault crashed it, which ended this fault at `readyAtMs`. */
+      endedByCrash: z.boolean().optional(),
       /** Its processes were stopped and resumed in the container they had; there for pauses only. */
       paused: z.boolean().optional(),
       /** CPU limits of its slowed containers before the fault, in cores; null for no limit. */
@@ -335,6 +337,12 @@ export const faultEvidenceSchema = z.strictObject({
   observations: z.array(observationSchema),
 });
 export type FaultEvidence = z.output<typeof faultEvidenceSchema>;
+
+/** When a fault first affected a member: at the act, or before the load for members that start late. Null if it never did. */
+export function startOfFault({ actedAtMs, members }: Pick<FaultEvidence, "actedAtMs" | "members">): number | null {
+  const times = [actedAtMs, ...members.map(({ down }) => down?.fromMs)].flatMap((atMs) => atMs ?? []);
+  return times.length === 0 ? null : Math.min(...times);
+}
 
 /** When all that a fault did was undone: links as before, members back. Null when that was not seen. */
 export function endOfFault({ healedAtMs, links, members }: FaultEvidence): number | null {

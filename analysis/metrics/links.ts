@@ -1,6 +1,6 @@
 import { faultTraits } from "../../schema/faults.ts";
 import { type Link, type LinkShape, type MeasuredLink, type NetworkEvidence, plainLink } from "../../schema/links.ts";
-import type { FaultEvidence } from "../../schema/run.ts";
+import { type FaultEvidence, startOfFault } from "../../schema/run.ts";
 import { median } from "./numbers.ts";
 
 /** One link in one period, beside the same link while nothing was asked of it. */
@@ -97,9 +97,9 @@ export function podsReplaced(
   faults: readonly FaultEvidence[],
   { fromAtMs, toAtMs }: Pick<Period, "fromAtMs" | "toAtMs">,
 ): ReadonlySet<string> {
-  const away = faults.flatMap(({ kind, actedAtMs, members }) =>
-    faultTraits[kind].isReplaced && actedAtMs !== null && actedAtMs <= toAtMs
-      ? members.filter(({ readyAtMs }) => (readyAtMs ?? Number.POSITIVE_INFINITY) >= fromAtMs)
+  const away = faults.flatMap((fault) =>
+    faultTraits[fault.kind].isReplaced && (startOfFault(fault) ?? Number.POSITIVE_INFINITY) <= toAtMs
+      ? fault.members.filter(({ readyAtMs }) => (readyAtMs ?? Number.POSITIVE_INFINITY) >= fromAtMs)
       : [],
   );
   return new Set(away.map(({ pod }) => pod));

@@ -26,10 +26,12 @@ export function podChanges({ spec, conductor }: Protocol): PodChange[] {
   const { members, faults, startAtMs } = conductor;
   if (members === undefined || startAtMs === null) return [];
   const { pods } = members;
+  const late = faults.flatMap(({ kind, members: held }) => (faultTraits[kind].startsLate ? held : []));
+  const isHeld = ({ uid }: PodRecord): boolean => late.some(({ replacementUid }) => replacementUid === uid);
   const changes = pods.flatMap((record) => [
     ...endsOf(record, faults),
     ...goneOf(record, pods, faults),
-    ...unreadyAtStart(record, startAtMs),
+    ...(isHeld(record) ? [] : unreadyAtStart(record, startAtMs)),
   ]);
   const missing = missingAtStart({ spec, conductor }, pods).map((pod): PodChange => {
     return { pod, atMs: startAtMs, by: "others", what: "absent when the load began" };
@@ -58,7 +60,7 @@ export function imagesDuring({ images }: Environment, { members }: ConductorResu
 function missingAtStart({ spec, conductor: { startAtMs, faults } }: Protocol, pods: readonly PodRecord[]): string[] {
   const first = spec.endpoints.filter(({ ordinal }) => ordinal < (spec.members ?? Number.POSITIVE_INFINITY));
   const added = faults.flatMap(({ kind, members }) =>
-    faultTraits[kind].changes === "membership" ? members.map(({ pod }) => pod) : [],
+    faultTraits[kind].changes === "membership" || faultTraits[kind].startsLate ? members.map(({ pod }) => pod) : [],
   );
   const isKnown = ({ seenAtMs, readyAtMs }: PodRecord): boolean =>
     seenAtMs <= (startAtMs ?? 0) || (readyAtMs === seenAtMs && seenAtMs < (startAtMs ?? 0) + shortestStartMs);

@@ -99,12 +99,13 @@ function disturbance(fault: Fault, { started, phases }: Summary): string {
         ? `${plural(members.length, role)} were`
         : `${first.role === "leader" || first.pod === leaderBefore ? "the leader" : memberText(first)} was`;
   const measuredFromMs = started === null || phases === null ? plannedAtMs : Date.parse(started) + phases.warmup_ms;
+  const downtime = faultTraits[kind].isReplaced && fault.forMs !== undefined ? ` for ${formatMs(fault.forMs)}` : "";
   const what =
     image !== undefined
       ? `${plural(members.length, "member")} ${members.length === 1 ? "was" : "were"} switched to ${image}`
       : replicas !== undefined
         ? `the network was scaled to ${plural(replicas, "member")}`
-        : `${whom} ${faultTraits[kind].done}`;
+        : `${whom} ${faultTraits[kind].done}${downtime}`;
   const deed = `${what} after ${formatMs(Math.round((plannedAtMs - measuredFromMs) / 1000) * 1000)}`;
   const elected = leaderBefore !== null && leaderAfter !== null && leaderAfter !== leaderBefore;
   const subject = elected ? "the network elected a new leader and" : "the network";

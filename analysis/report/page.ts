@@ -155,10 +155,10 @@ function faults(summary: Summary): Section | null {
       ms == null || actedAtMs === null ? [] : [[actedAtMs + ms, what]];
     const events: Seen[] = [
       [actedAtMs, fault.leaderBefore === null ? "injected" : `injected; leader was ${fault.leaderBefore}`],
-      ...fault.members.flatMap(({ pod, goneAtMs, readyAtMs, down }): Seen[] => [
+      ...fault.members.flatMap(({ pod, goneAtMs, readyAtMs, down, endedByCrash }): Seen[] => [
         [goneAtMs, `${pod} ${faultTraits[fault.kind].state}`],
         ...(down === undefined ? [] : [[down.untilMs, `${pod} allowed to start`] satisfies Seen]),
-        [readyAtMs, `${pod} ${faultTraits[fault.kind].back}`],
+        [readyAtMs, `${pod} ${endedByCrash ? "crashed by another fault" : faultTraits[fault.kind].back}`],
       ]),
       // A leader whose links were changed may well stay one.
       ...(fault.links !== undefined && fault.leaderAfter === null
@@ -178,7 +178,9 @@ function faults(summary: Summary): Section | null {
       `Fault ${position + 1}, timed from its injection`,
       ["when", "event"],
       ordered.map(([atMs, what]) => [
-        atMs === null || actedAtMs === null ? "not seen" : `+${formatMs(atMs - actedAtMs)}`,
+        atMs === null || actedAtMs === null
+          ? "not seen"
+          : `${atMs < actedAtMs ? "-" : "+"}${formatMs(Math.abs(atMs - actedAtMs))}`,
         what,
       ]),
     );

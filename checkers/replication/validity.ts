@@ -8,6 +8,7 @@ import { operationsNeeded } from "../../schema/judged-operations.ts";
 import { parseMetric } from "../../schema/metrics.ts";
 import type { Objective } from "../../schema/objectives.ts";
 import type { FaultEvidence } from "../../schema/run.ts";
+import { startOfFault } from "../../schema/run.ts";
 import { type AnySystem, systemOf } from "../../schema/systems/index.ts";
 import type { AnalyzedRun } from "../checker.ts";
 import type { FollowedWrites } from "./read.ts";
@@ -155,7 +156,7 @@ function absencesOf({ conductor }: Run, ordinal: number): Absence[] {
       .filter((member) => applied && member.ordinal === ordinal)
       .map(({ readyAtMs }) => ({
         kind,
-        fromMs: actedAtMs ?? Number.NEGATIVE_INFINITY,
+        fromMs: startOfFault({ actedAtMs, members }) ?? Number.NEGATIVE_INFINITY,
         toMs: readyAtMs ?? Number.POSITIVE_INFINITY,
       })),
   );
@@ -164,5 +165,6 @@ function absencesOf({ conductor }: Run, ordinal: number): Absence[] {
 function absenceText({ kind, fromMs, toMs }: Absence, { measureFromMs }: Run): string {
   const at = formatMs(Math.max(0, fromMs - measureFromMs));
   const away = Number.isFinite(toMs) ? `ready again ${formatMs(toMs - fromMs)} later` : "not seen to be ready again";
+  if (faultTraits[kind].startsLate) return `down when the load began, ${away.replace(" again", "")}`;
   return `${faultTraits[kind].done} ${at} into the measure phase, ${away}`;
 }

@@ -3,7 +3,7 @@ import { type MemberHit, membersHit } from "../../analysis/metrics/links.ts";
 import { faultText } from "../../analysis/report/fault-text.ts";
 import { formatCount, formatMs, formatRate, plural } from "../../analysis/report/format.ts";
 import { faultTraits } from "../../schema/faults.ts";
-import { endOfFault, type FaultEvidence, type RunSpec, type RunStatus } from "../../schema/run.ts";
+import { endOfFault, type FaultEvidence, type RunSpec, type RunStatus, startOfFault } from "../../schema/run.ts";
 
 /** A run in progress; everything the conductor's status and the run's spec say about this moment. */
 export type LiveView = ReturnType<typeof liveView>;
@@ -101,7 +101,7 @@ function liveFault(fault: FaultEvidence, nowMs: number) {
 
 /** Members by what faults did to them; who leads is known only from what a fault's watch saw last. */
 function membersOf(status: RunStatus, spec: RunSpec) {
-  const away = status.faults.filter(({ kind, actedAtMs }) => actedAtMs !== null && faultTraits[kind].isAway);
+  const away = status.faults.filter((fault) => startOfFault(fault) !== null && faultTraits[fault.kind].isAway);
   const pods = spec.endpoints.map(({ pod }) => pod);
   const cut = status.faults.filter(({ shape, actedAtMs }) => actedAtMs !== null && shape?.cut === true);
   const hitBy = (faults: readonly FaultEvidence[]): MemberHit[] => faults.flatMap((fault) => membersHit(fault, pods));

@@ -140,7 +140,10 @@ export const faultsNeed = ({ faults }: Experiment, need: FaultNeed): boolean =>
 
 /** True if a fault keeps members down, which needs an init container in their pods. */
 export const holdsMembers = ({ faults }: Experiment): boolean =>
-  faults.some((fault) => faultTraits[fault.kind].isReplaced && "for" in fault && fault.for !== undefined);
+  faults.some((fault) => {
+    const { isReplaced, startsLate } = faultTraits[fault.kind];
+    return startsLate || (isReplaced && "for" in fault && fault.for !== undefined);
+  });
 
 /** True if the experiment has member faults that the agents on the nodes inject. */
 export const hitsByAgent = (experiment: Experiment): boolean => faultsNeed(experiment, "agents");

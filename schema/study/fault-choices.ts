@@ -1,6 +1,7 @@
 import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems } from "../experiment-problems.ts";
+import { meetingProblems } from "../fault-meetings.ts";
 import { faultTraits, type WrittenFaultKind } from "../faults.ts";
 import { yamlText } from "../fix-text.ts";
 import { isNode, type JsonSchema, nodesAt, writtenJsonSchema } from "../json-schema.ts";
@@ -48,7 +49,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   const usual = [...system.faults, ...linkFaultKinds].filter((kind) => !faultTraits[kind].search.isOptIn);
   return (kinds ?? usual).flatMap((kind) => {
     const { fields, required } = fieldsOf(nodes, kind);
-    const { erases, search } = faultTraits[kind];
+    const { erases, search, startsLate } = faultTraits[kind];
     const forgets = erases === "volumes" || (erases === "memory" && !isKept);
     const minority = Math.max(1, Math.floor((system.members(experiment.network) - 1) / 2));
     const found = places["target" in fields ? "target" : "links"]
@@ -63,9 +64,12 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
           };
         }),
       )
-      .filter((choice) => allows(experiment, [{ at: "5s", ...(choice.lasts && { for: "5s" }), ...choice.fault }]));
+      .filter(
+        (choice) =>
+          !startsLate && allows(experiment, [{ at: "5s", ...(choice.lasts && { for: "5s" }), ...choice.fault }]),
+      );
     if (found.length > 0 || kinds === undefined) return found;
-    const rule = `this network does not support the fault ${kind}.`;
+    const rule = `${startsLate ? "the search" : "this network"} does not support the fault ${kind}.`;
     throw new InputError([{ path: "break.with", rule, fix: `Leave ${kind} out.` }]);
   });
 }
@@ -75,6 +79,9 @@ export function allows(experiment: Experiment, written: readonly Readonly<Record
   const { faults } = schemaFor(experiment.network.system, experiment.network, false).shape;
   const parsed = faults.safeParse(written);
   if (!parsed.success) return false;
+  // A stored search is resumed by replaying its choices, so it must go on rejecting faults that overlap on one member.
+  if (meetingProblems(parsed.data, systemOf(experiment.network).members(experiment.network), false).length > 0)
+    return false;
   const phases = { ...experiment.workload.phases, measure: 24 * 3_600_000 };
   const changed = { ...experiment, faults: parsed.data, actions: [], workload: { ...experiment.workload, phases } };
   return crossFieldProblems(changed as Experiment).every(({ path }) => !path.startsWith("faults"));

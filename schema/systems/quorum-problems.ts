@@ -26,7 +26,7 @@ export const faultProblems = (
   faults.flatMap(({ kind }, index) => {
     const fix = { [`faults[${index}].kind`]: "kill" };
     return found(
-      kind === "wipe" &&
+      (kind === "wipe" || kind === "start") &&
         layout === "set-per-node" && {
           path: `faults[${index}]`,
           rule: "nodes that each have their own StatefulSet do not get new volumes automatically.",

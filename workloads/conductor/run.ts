@@ -5,6 +5,7 @@ import { type ConductorResult, conductorResultSchema, conductorResultVersion } f
 import { type Progress, type RunSpec, type RunStatus, runSpecSchema } from "../../schema/run.ts";
 import { barrierLimitMs } from "../../schema/time-limits.ts";
 import { EventWatch } from "./event-watch.ts";
+import { releaseUnstarted } from "./faults/start.ts";
 import { followMembers } from "./member-logs.ts";
 import { checkPrometheus } from "./prometheus.ts";
 import { Refused } from "./refused.ts";
@@ -195,12 +196,14 @@ export class Run {
 
   /** Begins when the members are ready for what they are to be given. */
   async #start(): Promise<void> {
-    const refusal = await checkPrometheus(this.spec, this.#over.signal);
+    const course = { over: this.#over.signal, save: () => this.#save() };
+    const refusal =
+      (await checkPrometheus(this.spec, course.over)) ??
+      (await prepareFaults(this.spec, this.#state, this.#dependencies, course));
     if (refusal !== undefined) {
       this.fail(refusal);
       return await this.stop();
     }
-    await prepareFaults(this.spec, this.#dependencies);
     const leadMs = this.spec.linkAgents === undefined ? startLeadMs : startLeadWithLinksMs;
     const startAtMs = Math.ceil(this.#dependencies.now() + leadMs);
     this.#state.startAtMs = startAtMs;
@@ -261,6 +264,7 @@ export class Run {
   /** Completes a run that never began. */
   async #giveUp(): Promise<void> {
     this.#state.startAtMs = null;
+    void releaseUnstarted({ ...this.#dependencies, spec: this.spec, over: this.#over.signal }, this.#state.faults);
     for (const fault of this.#state.faults) {
       fault.reason = "the run never started";
     }

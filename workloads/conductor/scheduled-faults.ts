@@ -8,11 +8,12 @@ import type { FaultEvidence, RunSpec } from "../../schema/run.ts";
 import type { ConnectorModule } from "../core/connector.ts";
 import type { EventWatch } from "./event-watch.ts";
 import { agentsOf } from "./faults/by-agent.ts";
-import { carryOut } from "./faults/fault.ts";
+import { carryOut, noEvidence } from "./faults/fault.ts";
 import { carryOutOnLinks } from "./faults/on-links.ts";
 import { faultPrograms } from "./faults/programs.ts";
 import { reconfigure, resizeTo } from "./faults/reconfigure.ts";
 import { askBy } from "./faults/role-watch.ts";
+import { releaseUnstarted } from "./faults/start.ts";
 import { upgrade } from "./faults/upgrade.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { Members } from "./members.ts";
@@ -79,6 +80,7 @@ export class ScheduledFaults {
   /** Leaves the network as it was before the run, once the run is over, and tells what was seen of it. */
   async end(): Promise<{ readonly members: WatchedPods; readonly network: NetworkEvidence | undefined }> {
     await this.done;
+    await releaseUnstarted({ ...this.#dependencies, spec: this.#spec, over: this.#course.over }, this.#state.faults);
     const members = await this.#pods.end();
     await this.#restoreMembers();
     return { members, network: await this.endLinks() };
@@ -100,6 +102,7 @@ export class ScheduledFaults {
     const outgrown = new Outgrown(this.#spec, kubernetes, dataFormat);
     const context = {
       ...{ spec: this.#spec, kubernetes, now, over: this.#course.over, rewire, hit: new Set<string>() },
+      lasting: new Map(),
       role: askBy(role, parameters, this.#links),
       save: this.#keepEvidence,
       byAgent: agentsOf(this.#spec, linkAgentToken(this.#dependencies.runKey)),
@@ -122,7 +125,10 @@ export class ScheduledFaults {
         else if ("program" in fault) {
           await changes.do(() => upgrade(fault, times, { ...context, kubernetes, outgrown }, earlier));
         } else if ("links" in fault) await carryOutOnLinks(fault, times, { ...context, links: this.#links }, earlier);
-        else await carryOut(faultPrograms[fault.kind], fault, times, context, earlier);
+        else {
+          const program = faultPrograms[fault.kind];
+          await carryOut(program, fault, times, context, program.holdBack ? kept : earlier);
+        }
       }),
     );
   }
@@ -141,8 +147,7 @@ export class ScheduledFaults {
   }
 
   readonly #keepEvidence = async (evidence: FaultEvidence): Promise<void> => {
-    const { faults } = this.#state;
-    faults[faults.findIndex(({ index }) => index === evidence.index)] = structuredClone(evidence);
+    keep(this.#state, evidence);
     await this.#course.save();
   };
 
@@ -158,11 +163,32 @@ export class ScheduledFaults {
   }
 }
 
-/** Does what the faults of a run need before the load. */
-export async function prepareFaults(spec: RunSpec, { kubernetes, runKey }: RunDependencies): Promise<void> {
+function keep({ faults }: RunState, evidence: FaultEvidence): void {
+  faults[faults.findIndex(({ index }) => index === evidence.index)] = structuredClone(evidence);
+}
+
+/** Does what the faults of a run need before the load. @returns why the run cannot start; undefined if it can */
+export async function prepareFaults(
+  spec: RunSpec,
+  state: RunState,
+  { kubernetes, runKey, now }: RunDependencies,
+  { over, save: saveState }: Pick<Course, "over" | "save">,
+): Promise<string | undefined> {
   const kinds = new Set(spec.faults.flatMap((fault) => ("target" in fault ? fault.kind : [])));
-  const context = { spec, kubernetes, byAgent: agentsOf(spec, linkAgentToken(runKey)) };
+  const save = async (evidence: FaultEvidence) => {
+    keep(state, evidence);
+    await saveState();
+  };
+  const context = { spec, kubernetes, now, over, save, byAgent: agentsOf(spec, linkAgentToken(runKey)) };
   await Promise.all([...kinds].map((kind) => faultPrograms[kind].prepare?.(context)));
+  const results = await Promise.allSettled(
+    spec.faults.map(
+      (fault) => "target" in fault && faultPrograms[fault.kind].holdBack?.(context, noEvidence(fault, 0), fault),
+    ),
+  );
+  const failed = results.find((result) => result.status === "rejected");
+  if (failed !== undefined || over.aborted) await releaseUnstarted(context, state.faults);
+  return failed && `a member that starts late could not be held back: ${messageOf(failed.reason)}`;
 }
 
 function linkControl(spec: RunSpec, { kubernetes, runKey, now }: RunDependencies): LinkControl | undefined {

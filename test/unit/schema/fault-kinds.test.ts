@@ -58,7 +58,7 @@ test("a definition must state whether the fault can lose data", () => {
 });
 
 test("the lists of kinds follow from their needs", () => {
-  expect(usualFaults).toEqual(["kill", "pause", "slow", "clock", "memory"]);
+  expect(usualFaults).toEqual(["kill", "pause", "slow", "clock", "memory", "start"]);
   expect(volumeFaults).toEqual(["wipe", "power", "disk"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "agents"))).toEqual(["power", "clock", "disk", "memory"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "privileged-agents"))).toEqual(["power", "memory"]);

@@ -19,7 +19,7 @@ export const clock: FaultProgram = {
     const askedAtMs = context.now();
     return hold(context, evidence, pods, watch, {
       fault: { clock: { offsetMs, drift } },
-      during: async (member, seen, endsAtMs) => {
+      during: async (member, seen, endsAtMs, cut) => {
         const hitAtMs = context.now();
         const look = async () => {
           const fromMs = context.now();
@@ -35,7 +35,7 @@ export const clock: FaultProgram = {
         note(context, evidence, member, "during", first.clocks);
         if (!before.every(isRight)) throw new Error("its clock was wrong before the fault");
         if (before.length === 0 || !first.isAsAsked) throw new Error("its clock is not as was asked for");
-        await sleep(Math.max(0, endsAtMs - context.now()), undefined, { signal: context.over }).catch(() => undefined);
+        await sleep(Math.max(0, endsAtMs - context.now()), undefined, { signal: cut }).catch(() => undefined);
         const last = await look();
         note(context, evidence, member, "during", last.clocks);
         if (!last.isAsAsked) throw new Error("its clock did not stay as was asked for");

@@ -1,4 +1,4 @@
-import type { FaultEvidence, RunSpec } from "../../../schema/run.ts";
+import type { FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema/run.ts";
 import type { ConnectorModule } from "../../core/connector.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import type { Pod } from "../pod.ts";
@@ -17,6 +17,8 @@ export interface FaultContext {
   readonly byAgent: HitByAgent;
   /** Pods that faults of this run are hitting now; all of them share it. */
   readonly hit: Set<string>;
+  /** By the UID of a pod, the fault that a crash of its member would end. All faults of the run share it. */
+  readonly lasting?: Map<string, BeforeCrash>;
   /** ms since 1970. */
   readonly now: () => number;
   /** Keeps the evidence as it is now. */
@@ -24,6 +26,15 @@ export interface FaultContext {
   /** Aborts when the run is over; what was not seen by then stays unknown. */
   readonly over: AbortSignal;
 }
+
+export type Means = Pick<FaultContext, "spec" | "kubernetes" | "now" | "over">;
+
+/**
+ * Takes the last evidence of a fault while the member is still alive; the crash waits for it.
+ *
+ * @param dead Resolves when the member's processes are gone. The fault must stay in force until then.
+ */
+export type BeforeCrash = (pod: Pod, dead: Promise<void>) => Promise<void>;
 
 export interface FaultTimes {
   readonly plannedAtMs: number;
@@ -45,6 +56,12 @@ export type Evidence = Mutable<Omit<FaultEvidence, "members">> & {
 export interface FaultProgram {
   /** Done before the load begins, which waits for it; absent: nothing. */
   readonly prepare?: (context: Pick<FaultContext, "spec" | "kubernetes" | "byAgent">) => Promise<void>;
+  /** Takes the members down before the load and lists them in the evidence; `act` then gets no pods. An error abandons the run. */
+  readonly holdBack?: (
+    context: Means & Pick<FaultContext, "save">,
+    evidence: Evidence,
+    fault: PlannedMemberFault,
+  ) => Promise<void>;
   /** Does it. The evidence holds the pods and the time of the act, and is saved. */
   readonly act: (context: FaultContext, evidence: Evidence, pods: readonly Pod[], watch: RoleWatch) => Promise<void>;
   /** Watches what follows, until it is over or the run is. Also called by a conductor that did not act itself. */
@@ -56,10 +73,17 @@ export interface FaultProgram {
 }
 
 /** Repeated sights are kept once. */
-export function observe(evidence: Evidence, context: FaultContext, what: string): void {
+export function observe(evidence: Evidence, context: Pick<FaultContext, "now">, what: string): void {
   if (evidence.observations.at(-1)?.what !== what) {
     evidence.observations = [...evidence.observations, { atMs: context.now(), what }];
   }
+}
+
+/** Records that a fault was in force on a member until another fault crashed that member. */
+export function endByCrash(evidence: Evidence, context: FaultContext, member: Evidence["members"][number]): void {
+  member.endedByCrash = true;
+  member.readyAtMs = context.now();
+  observe(evidence, context, `another fault crashes ${member.pod}, which ends this one`);
 }
 
 /** Notes that others have a new leader. The time of the first one after the fault tells how long the network needed. */

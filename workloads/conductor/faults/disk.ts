@@ -13,15 +13,18 @@ export const disk: FaultProgram = {
   act: (context, evidence, pods, watch) =>
     hold(context, evidence, pods, watch, {
       fault: { disk: evidence.disk ?? {} },
-      during: async (member, seen, endsAtMs) => {
-        while (context.now() < endsAtMs && !context.over.aborted) {
+      during: async (member, seen, endsAtMs, cut) => {
+        for (;;) {
           const { calls } = await seen(seenSchema);
+          member.calls = calls;
           if (calls > 0 && member.goneAtMs === null) {
             member.goneAtMs = context.now();
             observe(evidence, context, `the disk of ${member.pod} no longer does what it is asked for`);
             await context.save(evidence);
           }
-          await sleep(Math.min(pollMs, Math.max(0, endsAtMs - context.now())));
+          const leftMs = endsAtMs - context.now();
+          if (leftMs <= 0 || cut.aborted) return;
+          await sleep(Math.min(pollMs, leftMs), undefined, { signal: cut }).catch(() => undefined); // One last look follows.
         }
       },
       end: async (member, release) => {

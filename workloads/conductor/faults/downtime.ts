@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import { holdName, podShell } from "../../../schema/run.ts";
-import { type Evidence, type FaultContext, type FaultProgram, observe } from "./context.ts";
+import { type Evidence, type FaultContext, type FaultProgram, type Means, observe } from "./context.ts";
 import { wordsOf } from "./processes.ts";
 
 const pollMs = 100;
@@ -16,7 +16,6 @@ const statusLagMs = 10_000;
 const releaseCommand = { container: holdName, command: [...podShell.command, "-c", "echo released; kill -TERM -1"] };
 
 type Member = Evidence["members"][number];
-type Means = Pick<FaultContext, "spec" | "kubernetes" | "now" | "over">;
 
 /** Makes the next pods with these names wait until a time, or not at all for null. */
 export async function setHolds({ kubernetes, spec }: Means, pods: readonly string[], untilMs: number | null) {

@@ -20,6 +20,7 @@ export async function withEvidence(
   carryOutNow: (evidence: Evidence, watch: RoleWatch) => Promise<void>,
 ): Promise<void> {
   const evidence: Evidence = earlier === undefined ? noEvidence(fault, plannedAtMs) : structuredClone(earlier);
+  if (evidence.actedAtMs === null) evidence.plannedAtMs = plannedAtMs;
   await waitUntil((event?.fromMs ?? plannedAtMs) - leadMs, context);
   const watch = new RoleWatch(context.spec.endpoints, context.role, context.now);
   try {
@@ -98,7 +99,7 @@ async function act(
   evidence: Evidence,
   watch: RoleWatch,
 ): Promise<void> {
-  const victims = await findVictims(fault, times, context, watch);
+  const victims = kind.holdBack ? [] : await findVictims(fault, times, context, watch);
   if (typeof victims === "string") {
     evidence.reason = victims;
     return;

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Pod } from "../pod.ts";
 import type { AgentFault, AgentHit } from "./by-agent.ts";
-import { type Evidence, type FaultContext, leaderNotes, observe } from "./context.ts";
+import { type Evidence, endByCrash, type FaultContext, leaderNotes, observe } from "./context.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
@@ -12,8 +13,8 @@ type Member = Evidence["members"][number];
 /** A fault that agents hold for some time, and the way to watch it. */
 export interface HeldFault {
   readonly fault: AgentFault;
-  /** Asks what the agent sees of a member, until the fault is to end. */
-  readonly during: (member: Member, seen: AgentHit["seen"], endsAtMs: number) => Promise<void>;
+  /** Asks what the agent sees of a member, until the fault is to end or `cut` aborts. */
+  readonly during: (member: Member, seen: AgentHit["seen"], endsAtMs: number, cut: AbortSignal) => Promise<void>;
   /** Has the agent end the fault, and notes what it saw of it. */
   readonly end: (member: Member, release: AgentHit["release"]) => Promise<void>;
 }
@@ -56,9 +57,24 @@ async function holdOn(context: FaultContext, evidence: Evidence, pod: Pod, held:
   await attempt(async () => {
     if (member === undefined) throw new Error("it was not chosen");
     const hit = await context.byAgent(pod, held.fault);
-    await attempt(() => held.during(member, hit.seen, endsAtMs));
+    const crash = new AbortController();
+    let dead: Promise<void> | undefined;
+    let step = attempt(() => held.during(member, hit.seen, endsAtMs, AbortSignal.any([context.over, crash.signal])));
+    context.lasting?.set(pod.uid, async (_, death) => {
+      dead = death;
+      crash.abort();
+      await step;
+    });
+    await step;
     const hasLasted = !isTold;
-    await held.end(member, hit.release);
+    if (dead === undefined) step = attempt(() => held.end(member, hit.release));
+    else {
+      endByCrash(evidence, context, member);
+      // A sync that the fault delays must not complete before the crash. A dead member can no longer be examined.
+      await dead;
+      await hit.release(z.unknown()).catch((error: unknown) => observe(evidence, context, messageOf(error)));
+    }
+    await step;
     if (!hasLasted) member.goneAtMs = null;
   });
 }

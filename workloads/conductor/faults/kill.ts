@@ -67,10 +67,12 @@ async function end(context: FaultContext, evidence: Evidence, pod: Pod, crashBy:
   const begin = () => {
     removal ??= remove(context, evidence, pod);
   };
+  const dead = Promise.withResolvers<void>();
+  await context.lasting?.get(pod.uid)?.(pod, dead.promise);
   const said = await crashBy(context, member, pod, () => {
     if (member.down !== undefined) member.down.fromMs ??= context.now();
     begin();
-  });
+  }).finally(dead.resolve);
   if (removal === undefined) evidence.reason = `${pod.name} could not be made to crash: ${said}`;
   begin();
   await removal;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Pod } from "../pod.ts";
-import { type Evidence, type FaultContext, type FaultProgram, noteLeader, observe } from "./context.ts";
+import { type Evidence, endByCrash, type FaultContext, type FaultProgram, noteLeader, observe } from "./context.ts";
 import { pauseFor, wordsOf } from "./processes.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
@@ -18,7 +18,7 @@ const execGraceMs = 10_000;
 export const pause: FaultProgram = {
   act: async (context, evidence, pods, watch) => {
     await Promise.all([
-      ...pods.map(async (pod) => await freeze(context, evidence, pod)),
+      ...pods.map(async (pod) => await freeze(context, evidence, pod, watch)),
       follow(context, evidence, watch), // whoever falls silent does so while the program in the pod still runs
     ]);
   },
@@ -27,7 +27,7 @@ export const pause: FaultProgram = {
   unproved: "the members were not seen silent and answering again",
 };
 
-async function freeze(context: FaultContext, evidence: Evidence, pod: Pod): Promise<void> {
+async function freeze(context: FaultContext, evidence: Evidence, pod: Pod, watch: RoleWatch): Promise<void> {
   const { namespace } = context.spec.pods;
   const member = evidence.members.find(({ uid }) => uid === pod.uid);
   const { forMs } = evidence;
@@ -35,9 +35,17 @@ async function freeze(context: FaultContext, evidence: Evidence, pod: Pod): Prom
     return;
   }
   member.paused = false;
+  let isPausing = true;
+  context.lasting?.set(pod.uid, async ({ restarts }) => {
+    const isSilent = member.goneAtMs !== null && watch.members().every((one) => one.pod !== pod.name);
+    if (!(isPausing || member.paused) || !isSilent || member.readyAtMs !== null || restarts !== pod.restarts) return;
+    member.paused = true;
+    endByCrash(evidence, context, member);
+  });
   try {
     const end = await context.kubernetes.exec(namespace, pod.name, pauseFor(forMs), { limitMs: forMs + execGraceMs });
     const after = await context.kubernetes.pod(namespace, pod.name);
+    if (member.endedByCrash) return;
     observe(evidence, context, `processes of ${pod.name}: ${wordsOf(end)}`);
     const restarted = after?.uid !== pod.uid || after.restarts !== pod.restarts;
     if (restarted) {
@@ -48,6 +56,8 @@ async function freeze(context: FaultContext, evidence: Evidence, pod: Pod): Prom
   } catch (error) {
     evidence.reason = messageOf(error);
     observe(evidence, context, `${pod.name} could not be paused: ${evidence.reason}`);
+  } finally {
+    isPausing = false;
   }
 }
 

@@ -9,11 +9,12 @@ import { pause } from "./pause.ts";
 import { power } from "./power.ts";
 import { rewire } from "./rewire.ts";
 import { slow } from "./slow.ts";
+import { start } from "./start.ts";
 import { wipe } from "./wipe.ts";
 
 type Programs = Readonly<Record<MemberFaultKind, FaultProgram>>;
 /** The program that injects and verifies each kind of member fault. */
 export const faultPrograms: Programs = {
   ...{ kill: withDowntime(kill), wipe: withDowntime(wipe), power: withDowntime(power) },
-  ...{ pause, slow, rewire, clock, disk, memory },
+  ...{ pause, slow, rewire, clock, disk, memory, start },
 };

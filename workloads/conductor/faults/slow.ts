@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import type { ContainerCpu, Pod } from "../pod.ts";
-import { type Evidence, type FaultContext, type FaultProgram, observe } from "./context.ts";
+import { type Evidence, endByCrash, type FaultContext, type FaultProgram, observe } from "./context.ts";
 
 const pollMs = 200;
 /** A kubelet changes a container that runs within seconds. */
@@ -19,6 +19,12 @@ export const slow: FaultProgram = {
   follow: async (context, evidence) => {
     const { cpu, forMs = 0 } = evidence;
     const endsAtMs = (evidence.actedAtMs ?? context.now()) + forMs;
+    for (const member of evidence.members) {
+      context.lasting?.set(member.uid, async ({ restarts }) => {
+        const isSlow = member.goneAtMs !== null && member.readyAtMs === null && restarts === member.restarts;
+        if (isSlow) endByCrash(evidence, context, member); // The next pod has the limits of the template.
+      });
+    }
     await untilApplied(context, evidence, "goneAtMs", () => cpu, endsAtMs);
     await sleep(Math.max(0, endsAtMs - context.now()), undefined, { signal: context.over }).catch(() => undefined);
     // A conductor that was started again comes by here for faults that are over; the CPU may be another fault's by now.

@@ -1,5 +1,5 @@
 import { messageOf } from "../../../schema/errors.ts";
-import { type Evidence, type FaultContext, type FaultProgram, observe } from "./context.ts";
+import { type Evidence, type FaultContext, type FaultProgram, type Means, observe } from "./context.ts";
 import { kill } from "./kill.ts";
 
 /**
@@ -21,7 +21,7 @@ export const wipe: FaultProgram = {
     await kill.follow(context, evidence, watch);
     await findNewClaims(context, evidence);
   },
-  hit: (member) => kill.hit(member) && member.claims?.length !== 0 && member.claims?.every(isNew) === true,
+  hit: (member) => kill.hit(member) && member.claims?.length !== 0 && hasNewClaims(member),
   unproved: "the pods were not seen replaced, with new volumes",
 };
 
@@ -30,7 +30,14 @@ type Claim = NonNullable<Member["claims"]>[number];
 
 const isNew = ({ uid, newUid }: Claim): boolean => newUid !== null && newUid !== uid;
 
-async function deleteClaims(context: FaultContext, evidence: Evidence, member: Member, names: readonly string[]) {
+export const hasNewClaims = ({ claims }: Member): boolean => claims?.every(isNew) === true;
+
+export async function deleteClaims(
+  context: Means & Pick<FaultContext, "save">,
+  evidence: Evidence,
+  member: Member,
+  names: readonly string[],
+) {
   const { kubernetes, spec } = context;
   try {
     const uids = await kubernetes.claims(spec.pods.namespace, names);
@@ -43,7 +50,7 @@ async function deleteClaims(context: FaultContext, evidence: Evidence, member: M
   }
 }
 
-async function findNewClaims(context: FaultContext, evidence: Evidence): Promise<void> {
+export async function findNewClaims(context: Means, evidence: Evidence): Promise<void> {
   for (const member of evidence.members) {
     const { claims = [] } = member;
     if (claims.every(isNew)) continue;

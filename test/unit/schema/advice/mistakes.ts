@@ -164,7 +164,11 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   ["ceramic", { "network.devMode": true, faults: [slow("50m")] }],
-  ["kv", { faults: [pause({ ordinals: [1] }), kill({ ordinals: [1] }, "8s")] }],
+  ["kv", { faults: [pause({ ordinals: [1] }), pause({ ordinals: [1] }, "8s")] }],
+  ["kv", { faults: [pause({ ordinals: [1] }), kill({ ordinals: [1] }, "6s")] }],
+  ["kv", { faults: [{ at: "5s", kind: "start", target: { role: "follower" } }] }],
+  ["kv", { faults: [{ at: "5s", kind: "start", target: { share: 1 } }] }],
+  ["kv", { faults: [{ at: "5s", kind: "start", target: { ordinals: [0] }, repeat: { every: "9s", times: 2 } }] }],
   ["kv", { faults: [pause({ role: "follower", count: 2 }), pause({ role: "follower", count: 2 }, "8s")] }],
   // schema/link-faults.ts, link-problems.ts
   ["kv", { faults: [cut("some")] }],

@@ -1,0 +1,78 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { FaultEvidence, PlannedMemberFault } from "../../../schema/run.ts";
+import { type Evidence, type FaultContext, type FaultProgram, type Means, observe } from "./context.ts";
+import { expiryMs, release, setHolds } from "./downtime.ts";
+import { kill } from "./kill.ts";
+import { deleteClaims, findNewClaims, hasNewClaims } from "./wipe.ts";
+
+const pollMs = 200;
+/** Time to replace the pod and its volumes before the load. */
+const replaceLimitMs = 90_000;
+
+/**
+ * Starts members in the middle of a run. Before the load, each gets an empty volume and a new pod that is held down. The proof is the
+ * new volume, the hold that was still in force at the planned time, and the member's readiness afterwards.
+ */
+export const start: FaultProgram = {
+  holdBack,
+  act: async (context, evidence) => {
+    await Promise.all(
+      evidence.members.map(async (member) => {
+        const untilMs = await release(context, member);
+        if (member.down !== undefined) member.down.untilMs = untilMs;
+        if (untilMs === null) evidence.reason = `${member.pod} was not observed to stay down until its start`;
+      }),
+    );
+    await context.save(evidence);
+  },
+  follow: async (context, evidence, watch) => {
+    await releaseUnstarted(context, [evidence]); // The conductor may have restarted in the middle of the act.
+    await kill.follow(context, evidence, watch);
+  },
+  hit: ({ down, readyAtMs }) => down?.fromMs != null && down.untilMs !== null && readyAtMs !== null,
+  unproved: "the members did not become ready after their start",
+};
+
+async function holdBack(context: Means & Pick<FaultContext, "save">, evidence: Evidence, fault: PlannedMemberFault) {
+  const { kubernetes, spec, now, over } = context;
+  const { namespace } = spec.pods;
+  const ordinals = "ordinals" in fault.target ? fault.target.ordinals : [];
+  const limitMs = now() + replaceLimitMs;
+  evidence.members = [];
+  const replace = async ({ pod: name, ordinal }: { readonly pod: string; readonly ordinal: number }) => {
+    const pod = await kubernetes.pod(namespace, name);
+    if (pod?.hold === undefined) throw new Error(`there is no pod ${name} with an init container to keep it down`);
+    const member: Evidence["members"][number] = {
+      ...{ pod: name, ordinal, role: "member", uid: pod.uid, down: { fromMs: null, untilMs: null } },
+      ...{ goneAtMs: null, replacementUid: null, readyAtMs: null },
+    };
+    evidence.members.push(member);
+    await context.save(evidence);
+    await setHolds(context, [name], limitMs + spec.phases.warmupMs + fault.atMs + expiryMs);
+    await deleteClaims(context, evidence, member, pod.claims);
+    await kubernetes.delete(namespace, pod);
+    while (member.goneAtMs === null) {
+      if (now() > limitMs || over.aborted)
+        throw new Error(`${name} was not replaced by a pod that waits for its start`);
+      await sleep(pollMs);
+      const next = await kubernetes.pod(namespace, name);
+      if (next === undefined || next.uid === pod.uid || next.hold !== "running") continue;
+      Object.assign(member, { goneAtMs: now(), replacementUid: next.uid, down: { fromMs: now(), untilMs: null } });
+    }
+    observe(evidence, context, `${name} waits for its start`);
+  };
+  const results = await Promise.allSettled(
+    spec.endpoints.filter(({ ordinal }) => ordinals.includes(ordinal)).map(replace),
+  );
+  for (const result of results) if (result.status === "rejected") throw result.reason;
+  await findNewClaims(context, evidence);
+  await context.save(evidence);
+  const stale = evidence.members.find((member) => !hasNewClaims(member));
+  if (stale !== undefined) throw new Error(`${stale.pod} did not get empty volumes`);
+}
+
+/** Releases the members that may still be held, for example because the run ended before their start. */
+export async function releaseUnstarted(context: Means, faults: readonly FaultEvidence[]): Promise<void> {
+  const held = faults.flatMap(({ members }) => members.filter(({ down }) => down?.untilMs === null));
+  await Promise.all(held.map((member) => release(context, member)));
+}
