@@ -48,10 +48,10 @@ export const suites = {
     ],
   },
 
-  /** Every kind of link fault in one run, and every kind of member fault in another. */
+  /** Every kind of link fault in one run, and every kind of member fault in two others. */
   faults: {
     level: "ci",
-    include: e2e("links", "member-faults"),
+    include: e2e("links", "member-faults", "downtime"),
     setup: ["cluster"],
     covers: ["workloads/conductor", "components/workload", "nodes/fault-agent", "analysis/checks", "schema/*fault*.ts"],
   },

@@ -1,4 +1,4 @@
-import type { Endpoint, FaultEvidence } from "../../schema/run.ts";
+import { type Endpoint, type FaultEvidence, startOfFault } from "../../schema/run.ts";
 import type { PodChange, Summary } from "../../schema/summary.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
 import type { WholeRun } from "../measured-run.ts";
@@ -15,7 +15,11 @@ import { ring } from "./ring.ts";
 interface Part {
   /** As far as anybody saw, it leads now or led at the end; `led before a fault`, or nothing. */
   readonly role: Leading | "led before a fault" | "";
-  readonly hits: readonly (MemberHit & { readonly kind: string; readonly actedAtMs: number })[];
+  readonly hits: readonly (MemberHit & {
+    readonly kind: string;
+    readonly actedAtMs: number;
+    readonly fromMs: number;
+  })[];
 }
 type Leading = "leader" | "leader at the end";
 type Named = Pick<MemberRow, "pod" | "group" | "ordinal">;
@@ -39,8 +43,8 @@ export function memberFigures(grid: MemberGrid, run: WholeRun, summary: Summary)
         name: pod,
         hint: `${pod}: ${plural(count, "operation")} answered, ${formatCount(failed)} badly; p50 ${optional(p50Ms)}, p99 ${optional(p99Ms)}`,
         values: cells.map(measure),
-        frames: hits.map(({ actedAtMs, backAtMs }) => {
-          return { from: place(actedAtMs), to: place(backAtMs), color: "var(--bad)", isFrame: true };
+        frames: hits.map(({ fromMs, backAtMs }) => {
+          return { from: place(fromMs), to: place(backAtMs), color: "var(--bad)", isFrame: true };
         }),
       })),
     });
@@ -67,7 +71,8 @@ export function withParts<Row extends Named>(
   const pods = endpoints.map(({ pod }) => pod);
   const hits = faults.flatMap((fault) => {
     const { kind, actedAtMs } = fault;
-    return actedAtMs === null ? [] : membersHit(fault, pods).map((hit) => ({ ...hit, kind, actedAtMs }));
+    const fromMs = startOfFault(fault) ?? 0;
+    return actedAtMs === null ? [] : membersHit(fault, pods).map((hit) => ({ ...hit, kind, actedAtMs, fromMs }));
   });
   return rows.map((row) => ({
     ...row,

@@ -34,6 +34,18 @@ const pods = (
     return { ...conductor, members: { pods: [...members, ...more], ...watched } };
   },
 });
+/** The kill was to keep its member down for 2 s. */
+const keptDown = (downMs: number | undefined): RunOptions => ({
+  editSpec: (spec) => ({ ...spec, faults: spec.faults.map((planned) => ({ ...planned, forMs: 2_000 })) }),
+  editConductor: member(downMs === undefined ? {} : { down: { fromMs: startAtMs, untilMs: startAtMs + downMs } }),
+});
+/** kv-0 is not ready when the load begins, and a fault of this kind replaced its pod. */
+const unready = (kind: "kill" | "start"): RunOptions => ({
+  editConductor: (conductor) => ({
+    ...fault(() => ({ kind }))(member({ replacementUid: "uid-kv-0" })(conductor)),
+    members: { pods: [podRecord("kv-0", { readyAtMs: startAtMs + 7_000 }), podRecord("kv-1"), podRecord("kv-2")] },
+  }),
+});
 const goneAtMs = startAtMs + 5_000;
 const later = { uid: "second", seenAtMs: goneAtMs + 400, readyAtMs: goneAtMs + 900 };
 const end = { container: "kv", atMs: goneAtMs, exitCode: 137, reason: "OOMKilled" };
@@ -65,6 +77,7 @@ export const protocolCases: Cases = {
       ["a node was drained", pods({ goneAtMs, goneBecause: "EvictionByEvictionAPI: evicting" })],
       ["a pod was on its way out when the load began", pods({ goneAtMs: startAtMs - 1_500, readyAtMs: null })],
       ["a pod was not ready when the load began", pods({ readyAtMs: startAtMs + 10 })],
+      ["a member that does not start late was not ready", unready("kill")],
       ["a member had no pod when the load began", pods({ seenAtMs: startAtMs + 10 })],
       ["somebody scaled the network up", pods({}, [podRecord("kv-3", { seenAtMs: goneAtMs })])],
       ["a container was lost with its node", pods({ ends: [{ ...end, reason: "ContainerStatusUnknown" }] })],
@@ -88,6 +101,7 @@ export const protocolCases: Cases = {
         pods({ seenAtMs: startAtMs + 300, readyAtMs: startAtMs + 300 }),
       ],
       ["a member was killed by a fault", {}],
+      ["a member waited for its late start", unready("start")],
       ["a member ended by itself", pods({ ends: [end] })],
       [
         "a member crashed before the load and again after",
@@ -107,6 +121,8 @@ export const protocolCases: Cases = {
       ["there is no evidence", { editConductor: (conductor) => ({ ...conductor, faults: [] }) }],
       ["nothing is seen gone", { editConductor: member({ goneAtMs: null }) }],
       ["the pod is the one it was", { editConductor: member({ replacementUid: "5e0c8a3e-0001" }) }],
+      ["the member was down too briefly", keptDown(1_999)],
+      ["the downtime was not measured", keptDown(undefined)],
       ["a follower was hit", { editConductor: member({ role: "follower" }) }],
       [
         "it acted after the measure phase",
@@ -118,10 +134,12 @@ export const protocolCases: Cases = {
         "it acted late",
         { editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + thresholds.faultDelayMs + 1 })) },
       ],
+      ["the member was down much longer", keptDown(2_001 + thresholds.downtimeOverrunMs)],
       ["the pod never came back", { editConductor: member({ readyAtMs: null }) }],
     ],
     passes: [
       ["it acted a little late", { editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + 400 })) }],
+      ["the member was down as requested, and took a while to start", keptDown(2_010)],
       ["no fault is planned", { killAtMs: null }],
     ],
   },

@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import { loadExperiment } from "../../../schema/load.ts";
+import { allows, faultChoices } from "../../../schema/study/fault-choices.ts";
+
+const target = { ordinals: [0] };
+const disk = { at: "5s", for: "10s", kind: "disk", sync: "100ms", target };
+const lasting = [
+  disk,
+  { at: "5s", for: "10s", kind: "clock", offset: "5m", target },
+  { at: "5s", for: "10s", kind: "slow", cpu: "50m", target },
+  { at: "5s", for: "10s", kind: "pause", target },
+];
+const load = (...faults: object[]) =>
+  loadExperiment("examples/kv.yaml", { faults: JSON.stringify(faults), objectives: "[]", observe: "{}" });
+
+test.each(lasting)("a crash may end a $kind fault that has lasted for 2 s, or follow it at once", async (first) => {
+  for (const kind of ["kill", "power", "wipe"]) {
+    await load(first, { at: "7s", for: "5s", kind, target });
+    await load(first, { at: "15s", kind, target });
+    await expect(load(first, { at: "6s", kind, target })).rejects.toThrow("before that fault can be verified");
+  }
+  await expect(load(first, { at: "8s", kind: "memory", target })).rejects.toThrow("the same member is hit");
+});
+
+test("all members may lose power while all their disks are slow", async () => {
+  const { experiment } = await load(
+    { ...disk, target: { share: 1 } },
+    { at: "9s", kind: "power", target: { share: 1 } },
+  );
+  expect(experiment.faults).toHaveLength(2);
+});
+
+test.each([
+  { at: "1s", for: "10s", kind: "kill", target },
+  { at: "20s", kind: "start", target },
+])("no fault may hit a member that a $kind keeps down", async (first) => {
+  await expect(load(first, disk)).rejects.toThrow("the same member is hit");
+  await expect(load(first, { at: "9s", kind: "kill", target })).rejects.toThrow("the same member is hit");
+  await load(first, { at: "23s", kind: "kill", target });
+});
+
+test("the search neither composes faults, nor keeps members down, nor starts them late", async () => {
+  const { experiment } = await load();
+  expect(allows(experiment, [disk, { at: "9s", kind: "kill", target }])).toBe(false);
+  expect(faultChoices(experiment, ["kill", "power", "wipe"]).filter(({ lasts }) => lasts)).toEqual([]);
+  expect(() => faultChoices(experiment, ["start"])).toThrow("the search does not support the fault start");
+});
