@@ -28,6 +28,8 @@ export const overlap = (one: Pick<Fault, "at" | "for">, other: Pick<Fault, "at" 
 const countOf = ({ target }: Fault, members: number): number =>
   "share" in target ? countOfShare(target.share, members) : countOfTarget(target);
 
+const ordinalsOf = ({ target }: Fault): readonly number[] => ("ordinals" in target ? target.ordinals : []);
+
 /** A fault needs this long to be verified, before a crash may end it. */
 const verificationMs = 2_000;
 
@@ -63,20 +65,26 @@ export function meetingProblems(written: readonly (Fault | LinkFault)[], members
     if (faultTraits[fault.kind].startsLate) return { ...fault, at: -1, for: fault.at + 1, position };
     return occurrences(fault).map((one) => ({ ...one, position }));
   });
-  const freeAt = (other: Fault, fault: Fault) =>
-    composes && ends(other, fault) ? other.at + verificationMs : endOf(other);
+  /** When `other` stops blocking `fault`. Once a crash has ended it on all its members, only that crash counts. */
+  const freeAt = (other: Fault, fault: Fault): number => {
+    if (!composes) return endOf(other);
+    if (ends(other, fault)) return other.at + verificationMs;
+    const own = ordinalsOf(other);
+    const crashes =
+      own.length === 0 || !faultTraits[other.kind].endsWithPod
+        ? []
+        : faults.filter((one) => one.at > other.at && ends(other, one));
+    const covering = crashes.filter((crash) => own.every((ordinal) => ordinalsOf(crash).includes(ordinal)));
+    return Math.min(endOf(other), ...covering.map(({ at }) => at));
+  };
   return faults.flatMap((fault, index) => {
-    const { target } = fault;
     const lasting = faults.filter(
       (other, place) =>
-        place !== index &&
-        freeAt(other, fault) > fault.at &&
-        (other.at < fault.at || (other.at === fault.at && place < index)),
+        (other.at < fault.at || (other.at === fault.at && place < index)) &&
+        endOf(other) > fault.at &&
+        freeAt(other, fault) > fault.at,
     );
-    const named = "ordinals" in target ? target.ordinals : [];
-    const same = lasting.find(
-      (other) => "ordinals" in other.target && other.target.ordinals.some((ordinal) => named.includes(ordinal)),
-    );
+    const same = lasting.find((other) => ordinalsOf(other).some((ordinal) => ordinalsOf(fault).includes(ordinal)));
     const hit = [fault, ...lasting].reduce((sum, one) => sum + countOf(one, members), 0);
     if (lasting.length === 0 || (same === undefined && hit <= members)) return [];
     const until = Math.max(...lasting.map((other) => freeAt(other, fault)));

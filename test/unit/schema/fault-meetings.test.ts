@@ -45,3 +45,11 @@ test("the search neither composes faults, nor keeps members down, nor starts the
   expect(faultChoices(experiment, ["kill", "power", "wipe"]).filter(({ lasts }) => lasts)).toEqual([]);
   expect(() => faultChoices(experiment, ["start"])).toThrow("the search does not support the fault start");
 });
+
+test("a fault that a crash has ended no longer blocks its member", async () => {
+  const pause = { at: "12s", for: "2s", kind: "pause", target };
+  await load(disk, { at: "8s", kind: "kill", target }, pause);
+  const wider = { ...disk, target: { ordinals: [1, 0] } };
+  const other = { ...pause, target: { ordinals: [1] } };
+  await expect(load(wider, { at: "8s", kind: "kill", target }, other)).rejects.toThrow("hit by faults[0] (disk)");
+});
