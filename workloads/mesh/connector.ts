@@ -49,6 +49,10 @@ interface Plan {
 export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promise<Connector> {
   const { interval, valueSize, entries } = parametersSchema.parse(spec.parameters);
   const peers = spec.endpoints.map((endpoint) => new MemberClient(endpoint, { probe: "/readyz", connections: 4 }));
+  // These peers are down when the load begins, and get the plan with the document.
+  const late = spec.faults.flatMap((fault) =>
+    fault.kind === "start" && "ordinals" in fault.target ? fault.target.ordinals : [],
+  );
   let turn = 0;
   let plan: Plan | undefined;
   let problem: string | undefined;
@@ -111,7 +115,8 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
             const [from, to] = [Math.round(fromMs), Math.round(toMs)];
             plan = { ...plan, untilMs: to, measure: { fromMs: from, toMs: to } };
             const limit = AbortSignal.timeout(Math.max(1, Math.round(fromMs - Date.now())));
-            problem = await agree(peers, plan, [], limit).then(() => undefined, messageOf);
+            const running = peers.filter(({ endpoint }) => !late.includes(endpoint.ordinal));
+            problem = await agree(running, plan, [], limit).then(() => undefined, messageOf);
             return {};
           },
           measureAfter: async (stop, faults) => {

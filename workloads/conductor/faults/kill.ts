@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
+import { faultTraits } from "../../../schema/faults.ts";
 import type { Pod } from "../pod.ts";
 import { type Evidence, type FaultContext, type FaultProgram, noteLeader, observe } from "./context.ts";
 import { crash, wordsOf } from "./processes.ts";
@@ -94,7 +95,8 @@ export function followBy(look: Look): FaultProgram["follow"] {
 }
 
 async function follow(context: FaultContext, evidence: Evidence, watch: RoleWatch, look: Look): Promise<void> {
-  const silent = new Set<string>();
+  // A member that starts late has not answered since before the act.
+  const silent = new Set(faultTraits[evidence.kind].startsLate ? evidence.members.map(({ pod }) => pod) : []);
   const actedAtMs = evidence.actedAtMs ?? context.now();
   let nextPodsAtMs = 0;
   while (!context.over.aborted) {
