@@ -209,3 +209,13 @@ test("status 404 does not acknowledge a write", async () => {
   mesh.hasEntries = false;
   expect(await perform("write")).toMatchObject({ ok: false, code: "http_404", answer: "no route" });
 });
+
+test("a peer that starts late is not expected to have the plan when the load begins", async () => {
+  await begin([{ index: 0, kind: "start", atMs: 5_000, target: { ordinals: [2] } }]);
+  await connector.measureBefore?.(never);
+  mesh.gone.add(2);
+  const fromMs = Date.now() + 10_000;
+  await connector.measureDuring?.({ fromMs, toMs: fromMs + 60_000, begun: Promise.resolve(), ended: Promise.resolve() });
+  mesh.gone.delete(2);
+  expect((await connector.measureAfter?.(never, async () => []))?.delivered_ratio).toEqual({ part: 24, of: 24 });
+});
