@@ -241,7 +241,7 @@ export class Reports {
 const reconnectMs = 2_000;
 
 const hits = ({ kind, members }: FaultEvidence, peer: number): boolean =>
-  kind === "kill" && members.some(({ ordinal }) => ordinal === peer);
+  (kind === "kill" || kind === "start") && members.some(({ ordinal }) => ordinal === peer);
 
 /**
  * Returns how long a peer still lacked writes after the end of a fault, or after its restart if the fault killed it. The end is

@@ -217,5 +217,7 @@ test("a peer that starts late is not expected to have the plan when the load beg
   const fromMs = Date.now() + 10_000;
   await connector.measureDuring?.({ fromMs, toMs: fromMs + 60_000, begun: Promise.resolve(), ended: Promise.resolve() });
   mesh.gone.delete(2);
-  expect((await connector.measureAfter?.(never, async () => []))?.delivered_ratio).toEqual({ part: 24, of: 24 });
+  mesh.reports.set(2, { restarted: true });
+  const started = { kind: "start", members: [{ ordinal: 2, readyAtMs: null }] } as FaultEvidence;
+  expect((await connector.measureAfter?.(never, async () => [started]))?.delivered_ratio).toEqual({ part: 16, of: 16 });
 });
