@@ -2,7 +2,7 @@ import { formatMs, plural } from "../../analysis/report/format.ts";
 import type { Endpoint, FaultEvidence } from "../../schema/run.ts";
 import { pollEveryMs } from "./checker.ts";
 import type { Peak, Timeline } from "./heights.ts";
-import { type ChainRun, type Findings, listOf, timeOf } from "./run.ts";
+import { type ChainRun, type Findings, fixes, listOf, timeOf } from "./run.ts";
 
 /** How far one member was behind the others. */
 export interface MemberProgress {
@@ -90,8 +90,8 @@ export function judgeCatchUp(
       (isUnreadable ? `its answer could not be read: ${last.problem}` : undefined) ??
       (isAnyAnswering ? undefined : "no member that was up to date answered at the end") ??
       (last.state === "ok" && gained > finals.at(endMs) - finals.at(middleMs) ? "it was still catching up" : undefined);
-    const fix = "If the member only needs more time, increase network.chain.settle; otherwise read its log.";
-    if (why !== undefined) found.unknown.push({ text: `${pod} was behind when the run ended, but ${why}.`, fix });
+    if (why !== undefined)
+      found.unknown.push({ text: `${pod} was behind when the run ended, but ${why}.`, fix: fixes.settle });
     return why === undefined;
   });
   found.metrics.stuck_members = stuck.length;

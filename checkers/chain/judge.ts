@@ -7,14 +7,13 @@ import { FinalBlocks } from "./agreement.ts";
 import { judgeCatchUp, type MemberProgress, type Network, progressOf } from "./catch-up.ts";
 import { Peak, Timeline } from "./heights.ts";
 import type { Observed } from "./read.ts";
-import { type ChainRun, type Findings, listOf, noFindings, podOf, timeOf } from "./run.ts";
+import { type ChainRun, type Findings, fixes, listOf, noFindings, podOf, timeOf } from "./run.ts";
 import { chainSection } from "./section.ts";
 import { Transactions } from "./transactions.ts";
 
 /** The share of the run's final heights that must have been compared. */
 const leastCompared = 0.9;
 const mostMemberRows = 12;
-const conformanceFix = "Check the `chain` section against one node with `orrery conformance`.";
 
 type Run = Pick<
   AnalyzedRun<Observed | null>,
@@ -28,7 +27,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   const found = noFindings();
   const misread = whyMisread(run);
   if (misread !== undefined)
-    return { metrics: {}, unknown: [{ text: misread, fix: conformanceFix }], coverage: "", section: () => null };
+    return { metrics: {}, unknown: [{ text: misread, fix: fixes.section }], coverage: "", section: () => null };
 
   const heights = workers.map(({ chain_heads }) => chain_heads);
   const [heads, finals] = [new Peak(heights, "head"), new Peak(heights, "final")];
@@ -164,7 +163,7 @@ function judgeCoverage(
         : unchecked.length > 0
           ? `no recent block of ${listOf(unchecked.map(({ endpoint }) => endpoint.pod))} could be compared${problemOf(unchecked)}.`
           : undefined;
-  if (text !== undefined) found.unknown.push({ text, fix: `${conformanceFix} Members must keep recent blocks.` });
+  if (text !== undefined) found.unknown.push({ text, fix: `${fixes.section} ${fixes.pruned}` });
   else if (target <= start)
     found.warnings.push({
       text: "The chain finalized no block during the load.",

@@ -20,6 +20,15 @@ export interface Findings {
   readonly warnings: Doubt[];
 }
 
+/** The remedies for a run that could not be judged, as docs/invalid.md lists them. */
+export const fixes = {
+  section: "Check the `chain` section against one node with `orrery conformance`.",
+  pruned: "Let members keep their recent blocks, and let faults end before the load does.",
+  settle: "If the member only needs more time, increase network.chain.settle; otherwise read its log.",
+  transaction:
+    "Check with `orrery conformance` that `transaction` and `chain.block.transactions` produce the same strings. If they do, the chain accepts transactions without including them.",
+} as const;
+
 export const noFindings = (): Findings => ({ metrics: {}, violations: [], unknown: [], warnings: [] });
 
 export const podOf = ({ spec }: ChainRun, ordinal: number): string =>

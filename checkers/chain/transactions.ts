@@ -6,7 +6,7 @@ import type { FinalBlocks } from "./agreement.ts";
 import { releasesOf, whyNotWaited } from "./catch-up.ts";
 import type { Peak } from "./heights.ts";
 import type { Observed } from "./read.ts";
-import { type ChainRun, type Findings, podOf, timeOf } from "./run.ts";
+import { type ChainRun, type Findings, fixes, podOf, timeOf } from "./run.ts";
 
 const never = Number.POSITIVE_INFINITY;
 const mostExamples = 10;
@@ -60,7 +60,7 @@ export class Transactions {
         all.exampleTransaction === null ? "no block had a transaction" : `blocks have ${all.exampleTransaction}`;
       unknown.push({
         text: `none of ${plural(this.acknowledged, "acknowledged transaction")} was found in a block: the load sent ${this.#example}, and ${example}.`,
-        fix: "Check with `orrery conformance` that `transaction` and `chain.block.transactions` produce the same strings. If they do, the chain accepts transactions without including them.",
+        fix: fixes.transaction,
       });
       this.lost = 0;
       return;
@@ -76,7 +76,7 @@ export class Transactions {
     if (this.#undecided > 0) {
       (isJudged && !hasExcess ? unknown : warnings).push({
         text: `${plural(this.#undecided, "acknowledged transaction")} may or may not be in the final chain, because not all blocks up to the end of the wait could be read.`,
-        fix: "Keep at least one member that answers and does not prune recent blocks, and let faults end before the load does.",
+        fix: fixes.pruned,
       });
     }
     if (this.lost > 0 && !objectives.some(({ metric }) => metric === "lost_transactions")) {

@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { describe, expect, test } from "vitest";
 import { reasons } from "../../../analysis/checks/reasons.ts";
 import { dataChecks, protocolChecks } from "../../../analysis/checks/validity.ts";
+import { fixes as chainFixes } from "../../../checkers/chain/run.ts";
 import { fixes as durabilityFixes } from "../../../checkers/durability/validity.ts";
 import { builtInCheckers } from "../../../checkers/index.ts";
 import { fixes as historyFixes } from "../../../checkers/linearizability/judge.ts";
@@ -23,6 +24,7 @@ const cases = [protocolCases, driverCases, clockCases, dataCases, noiseCases]
 const { moreKeys, ...unreadFixes } = durabilityFixes;
 const { moreWrites, ...uncheckedFixes } = historyFixes;
 const fixesOf: Readonly<Record<string, object>> = {
+  chain: chainFixes,
   durability: unreadFixes,
   linearizability: uncheckedFixes,
   replication: replicationFixes,
@@ -39,7 +41,7 @@ const checkTexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 test("every check is tested both ways", () => {
   const known = [...[...protocolChecks, ...dataChecks].map(([name]) => name), ...Object.keys(ofCheckers)];
-  const elsewhere = ["expressions", "log-lines", "hidden-restarts"]; // each has a test file of its name
+  const elsewhere = ["expressions", "log-lines", "hidden-restarts", "chain"]; // each has tests under its name
   expect([...cases.map((one) => one.check), ...elsewhere].sort()).toEqual(known.sort());
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
 });
@@ -62,7 +64,7 @@ test("a good run passes every check", async () => {
   expect(summary.warnings).toEqual([]);
   const others = summary.checks.filter(({ outcome }) => outcome !== "passed").map(({ check }) => check);
   // Nothing is done to links, this system has no metrics of its own, and neither expressions nor lines are judged.
-  expect(others).toEqual(["links", "own-metrics", "expressions", "log-lines", "hidden-restarts"]);
+  expect(others).toEqual(["chain", "links", "own-metrics", "expressions", "log-lines", "hidden-restarts"]);
 });
 
 for (const { check, fails, warns, passes } of cases) {
