@@ -43,7 +43,10 @@ export function renderSummary(summary: Summary, options: RenderOptions): string 
     ...(summary.checkers ?? []).map((checker) =>
       lines(
         checker.text === undefined ? "" : `${sentence(clean(checker.text))}.`,
-        ...checkerTables(checker, mostExamples).map((one) => summaryTable(one, paint)),
+        checkerTables(checker, mostExamples)
+          .map((one) => summaryTable(one, paint))
+          .filter((text) => text !== "")
+          .join("\n\n"),
       ),
     ),
     remarks("Warnings", summary.warnings, paint, wrap),

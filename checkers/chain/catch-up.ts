@@ -52,7 +52,7 @@ export function progressOf(run: ChainRun, endpoint: Endpoint, timeline: Timeline
   for (let index = 0; index < timeline.length; index += 1) {
     const { atMs, head } = timeline.sighting(index);
     const untilMs = index + 1 < timeline.length ? timeline.sighting(index + 1).atMs : run.all.endMs;
-    const dueMs = heads.reachedAtMs(head + 1) + slackMs;
+    const dueMs = Math.max(run.measureFromMs, heads.reachedAtMs(head + 1) + slackMs);
     if (dueMs > atMs) caughtUp(atMs);
     if (dueMs >= untilMs) continue;
     behindSinceMs = Math.min(behindSinceMs, Math.max(atMs, dueMs));

@@ -29,8 +29,8 @@ export const chain: BuiltInChecker<Observed | null> = {
       ...count("acknowledged transactions that are not in the final chain"),
       keyFigure: { name: "transactions lost" },
     },
-    reorgs: count("largest number of times that one member replaced its latest blocks"),
-    reorg_depth: count("largest number of blocks that a member replaced at once"),
+    reorgs: { kind: "count", text: "largest number of times that one member replaced its latest blocks" },
+    reorg_depth: { kind: "count", text: "largest number of blocks that a member replaced at once" },
     finality_gap: { kind: "duration", text: "longest time without a new final block at any member", floor: 500 },
     block_time: { kind: "duration", text: "mean time between blocks" },
     catch_up_time: {
@@ -38,9 +38,10 @@ export const chain: BuiltInChecker<Observed | null> = {
       text: "longest time that a member stayed behind while no fault held it back; `catch_up_time.<member>` for one member",
       floor: 1_000,
     },
-    block_lag: count(
-      "most blocks that a member lacked a second after another had them; `block_lag.<member>` for one member",
-    ),
+    block_lag: {
+      kind: "count",
+      text: "most blocks that a member lacked a second after another had them; `block_lag.<member>` for one member",
+    },
   },
   violations: {
     "forked-chain": {

@@ -110,21 +110,17 @@ function measurePace(
   if (first && last && last !== first) metrics.block_time = (last.atMs - first.atMs) / (last.height - first.height);
 }
 
-/** Adds the metrics of reorgs, and returns the deepest ones. */
+/** Adds the metrics of the reorgs after the warm-up, and returns the deepest ones. */
 function measureReorgs(run: ChainRun, { metrics }: Findings): TextTable {
   const { data } = run.all.chain_reorgs;
   const reorgs = Array.from(data.member, (member, row) => {
-    return {
-      member,
-      atMs: (data.time_us[row] ?? 0) / 1000,
-      height: data.height[row] ?? 0,
-      depth: data.depth[row] ?? 0,
-    };
-  }).sort((one, other) => other.depth - one.depth);
-  metrics.reorgs = Math.max(
-    0,
-    ...[...Map.groupBy(reorgs, ({ member }) => member).values()].map(({ length }) => length),
-  );
+    const [timeUs = 0, height = 0, depth = 0] = [data.time_us[row], data.height[row], data.depth[row]];
+    return { member, atMs: timeUs / 1000, height, depth };
+  })
+    .filter(({ atMs }) => atMs >= run.measureFromMs)
+    .sort((one, other) => other.depth - one.depth);
+  const byMember = Map.groupBy(reorgs, ({ member }) => member);
+  metrics.reorgs = Math.max(0, ...[...byMember.values()].map(({ length }) => length));
   metrics.reorg_depth = reorgs[0]?.depth ?? 0;
   const rows = reorgs
     .slice(0, 5)

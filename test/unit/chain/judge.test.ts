@@ -47,6 +47,15 @@ describe("metrics", () => {
     expect(text).toContain("the deepest reorg replaced 4 blocks");
   });
 
+  test("reorgs and lag during the warm-up are not measured", async () => {
+    const side = { head: 2, branch: { name: "side", from: 1 } };
+    const { metrics } = await judgeWith(
+      ({ heightAt }, member, ms) => (member === 1 && ms < 600 ? side : { head: heightAt(ms) }),
+      { depth: 6 },
+    );
+    expect(metrics).toMatchObject({ reorgs: 0, block_lag: 0 });
+  });
+
   test("catching up is timed from the end of the fault", async () => {
     const faults = [{ actedAtMs: 3_000, forMs: 4_000, members: [{ ordinal: 2, goneAtMs: 3_000 }] as never }];
     const { metrics } = await judgeWith(
