@@ -39,13 +39,14 @@ export function heightsChart(
       ...{
         name,
         color: `var(--line-${(index % 4) + 1})`,
-        width: 4.5 - (index % 4),
+        width: index < 4 ? 4.5 - index : 1.5,
         dash: index < 4 ? "solid" : "dashed",
       },
       points: samples.map(({ atMs, heights }) => [atMs / 1000, valueIn(heights)]),
     }),
   );
   const lowest = Math.min(...series.flatMap(({ points }) => points.flatMap(([, height]) => height ?? [])));
+  const { keys = [], ...layer } = timeLayer(happened, run, toMs);
   return {
     id: "heights",
     title: "Block height of each member",
@@ -56,6 +57,8 @@ export function heightsChart(
       format: (value) => value.toLocaleString("en-GB"),
     },
     series,
-    ...timeLayer(happened, run, toMs),
+    ...layer,
+    // Blocks are compared outside the measure phase as well.
+    keys: keys.map((key) => (key.color === "var(--unmeasured)" ? { ...key, name: "outside the measure phase" } : key)),
   };
 }

@@ -125,7 +125,7 @@ function measureReorgs(run: ChainRun, { metrics }: Findings): TextTable {
   const rows = reorgs
     .slice(0, 5)
     .map(({ member, atMs, height, depth }) => [podOf(run, member), timeOf(run, atMs), String(height), String(depth)]);
-  return { caption: "The deepest reorgs", heads: ["reorg at", "at:", "from height:", "depth:"], rows };
+  return { caption: "The deepest reorgs", heads: ["reorg at member", "time:", "from height:", "depth:"], rows };
 }
 
 /** Adds a doubt if too few blocks were compared, and returns how many were. */
@@ -176,7 +176,7 @@ function membersTable(members: readonly MemberProgress[], blocks: FinalBlocks): 
   if (isCut) rows.sort((one, other) => other.lag - one.lag);
   return {
     caption: isCut ? `The ${mostMemberRows} members with the largest lag` : "The chain at each member",
-    heads: ["chain at", "head:", "final:", "blocks read:", "largest lag:", "catch-up:"],
+    heads: ["member", "head:", "final:", "blocks read:", "largest lag:", "catch-up:"],
     rows: rows
       .slice(0, mostMemberRows)
       .map(({ endpoint, timeline, lag, catchUpMs, place }) => [
