@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { blockEvents, withTime } from "./fault-times.ts";
 import { type Finding, orMore, upTo } from "./fixes.ts";
 import { durationSchema } from "./units.ts";
 import { type Upgrade, versionsOf, versionText } from "./upgrades.ts";
@@ -20,32 +21,39 @@ const reconfigureSchema = z
  * A change by the operators of a network while it serves, carried out by the run.
  *
  * @param upgrade Schema of upgrades of the system's members
+ * @param request Schema of requests to the system's members
  */
-export const actionSchema = (upgrade: z.ZodType<Upgrade>) =>
+export const actionSchema = <Request extends z.ZodType>(upgrade: z.ZodType<Upgrade>, request: Request) =>
   z
     .strictObject({
-      at: durationSchema({ max: "24h" }).meta({
-        description: "Start time, relative to the start of the measure phase.",
-        examples: ["20s"],
-      }),
+      at: z
+        .union([durationSchema({ max: "24h" }), ...blockEvents], {
+          error: "an action starts at a time, such as 20s, or at a block, such as {height: 20} or {blocks: 20}",
+        })
+        .meta({
+          description: "Start time, relative to the start of the measure phase, or a block.",
+          examples: ["20s"],
+        }),
       reconfigure: reconfigureSchema.optional(),
       upgrade: upgrade.optional(),
+      request: request.optional(),
     })
-    .refine((action) => (action.reconfigure === undefined) !== (action.upgrade === undefined), {
-      error: "an action is one change: `reconfigure` or `upgrade`",
+    .refine((action) => Object.values(action).filter((value) => value !== undefined).length === 2, {
+      error: "an action has `at` and one change: `reconfigure`, `upgrade` or `request`",
     })
     .meta({
       description: "A planned change to the network; it is verified and judged like a fault.",
       examples: [{ at: "20s", upgrade: { image: "registry.example/node:1.3" } }],
-    });
+    })
+    .transform(withTime);
 
-type Action = z.output<ReturnType<typeof actionSchema>>;
+type Action = z.output<ReturnType<typeof actionSchema<z.ZodType>>>;
 
 /** A new member's pod starts, and has the data, after this at the earliest; another change has to wait for it. */
 const changeMs = 5_000;
 
 /** Actions in the order in which they happen, each with its place in the file. */
-export const inOrder = (actions: readonly Action[]) =>
+export const inOrder = <One extends Action>(actions: readonly One[]) =>
   actions.map((action, index) => ({ ...action, index })).sort((one, other) => one.at - other.at);
 
 /** Actions that change how many members there are, in their order. */

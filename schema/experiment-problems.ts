@@ -7,10 +7,12 @@ import { occurrences } from "./fault-times.ts";
 import { faultTraits } from "./faults.ts";
 import { toProblem } from "./fix-text.ts";
 import { type Finding, found, orLess, orMore } from "./fixes.ts";
+import { heightProblems, timelinesOf } from "./height-problems.ts";
 import { linkProblems, memberProblems } from "./link-problems.ts";
 import { logProblems, logWarnings } from "./log-problems.ts";
 import { objectiveProblems, objectiveWarnings } from "./objective-problems.ts";
 import { traitsOf } from "./promql.ts";
+import { requestProblems } from "./request-problems.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
 
 /** Problems of a well-formed experiment that no single field shows. */
@@ -28,11 +30,13 @@ export function crossFieldProblems(experiment: Experiment): Problem[] {
     ]),
     ...actionProblems({ network, actions, members: system.members(network), resizable: system.resizable }),
     ...actions.flatMap((action, index) => timeProblems(action, `actions[${index}]`, workload.phases)),
+    ...heightProblems(experiment, system),
+    ...requestProblems(experiment, system),
     ...measuredMemberProblems(experiment),
     ...stageProblems(workload),
     ...(network.links === undefined ? [] : linkProblems("all", membersOf(experiment, system), "network.links")),
     ...lateStartProblems(faults, system.members(network)),
-    ...meetingProblems(faults, system.members(network)),
+    ...timelinesOf(faults).flatMap((timeline) => meetingProblems(timeline, system.members(network))),
     ...objectiveProblems(experiment, system),
     ...checkersOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),
     ...observeProblems(experiment),

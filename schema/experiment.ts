@@ -1,10 +1,13 @@
 import { z } from "zod";
 import { actionSchema } from "./actions.ts";
 import { arrivalSchema } from "./arrival.ts";
+import { withDeadline } from "./fault-times.ts";
 import { faultSchema } from "./faults.ts";
+import { failoverNeeds } from "./judged-operations.ts";
 import type { MeasuredSystem } from "./metrics.ts";
 import { objectiveSchema } from "./objectives.ts";
 import { observeSchema } from "./observe.ts";
+import { requestActionSchema } from "./request-action.ts";
 import { type AnySystem, type SystemName, systems, withDescribed } from "./systems/index.ts";
 import { durationSchema } from "./units.ts";
 import { imageUpgrade } from "./upgrades.ts";
@@ -46,7 +49,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
   const network: D["network"] = definition.network;
   const parameters: D["parameters"] = definition.parameters;
   const { upgrade = imageUpgrade } = definition as D & Partial<Pick<AnySystem, "upgrade">>;
-  return z.strictObject({
+  const schema = z.strictObject({
     schema: z.literal(experimentSchemaVersion, {
       error: (issue) => `${JSON.stringify(issue.input)} is not a version this program reads`,
     }),
@@ -85,9 +88,14 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       .max(256)
       .default([])
       .meta({ description: "Faults to inject during the run." }),
-    actions: z.array(actionSchema(upgrade)).max(64).default([]).meta({
-      description: "Operator actions during the run, while the network is serving: upgrades and membership changes.",
-    }),
+    actions: z
+      .array(actionSchema(upgrade, requestActionSchema(definition.roles)))
+      .max(64)
+      .default([])
+      .meta({
+        description:
+          "Operator actions during the run, while the network is serving: upgrades, membership changes and requests.",
+      }),
     objectives: z
       .array(objectiveSchema(definition, recorded))
       .max(256)
@@ -102,6 +110,19 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
         examples: ["8h"],
       }),
   });
+  return schema.overwrite((experiment) => ({ ...experiment, ...deadlinesOf(experiment as unknown as Timed) }));
+}
+
+interface Timed {
+  readonly workload: { readonly phases: { readonly measure: number } };
+  readonly faults: readonly { readonly at: number }[];
+  readonly actions: readonly { readonly at: number }[];
+}
+
+/** Fills in the default `by` of faults and actions, which depends on the measure phase. */
+function deadlinesOf({ workload, faults, actions }: Timed): object {
+  const fill = (one: { readonly at: number }) => withDeadline(one, workload.phases.measure - failoverNeeds.onsetMs);
+  return { faults: faults.map(fill), actions: actions.map(fill) };
 }
 
 /** The experiment schema of each system. */

@@ -19,7 +19,7 @@ interface LinkFault {
 /** Minimum recovery time: a killed pod takes two seconds to terminate, and the kubelet as long to restore a limit. */
 const recoveryMs = 2_000;
 
-const endOf = (fault: Pick<Fault, "at" | "for">): number => fault.at + (fault.for ?? 0) + recoveryMs;
+export const endOf = (fault: Pick<Fault, "at" | "for">): number => fault.at + (fault.for ?? 0) + recoveryMs;
 
 /** True if two faults overlap in time. */
 export const overlap = (one: Pick<Fault, "at" | "for">, other: Pick<Fault, "at" | "for">): boolean =>

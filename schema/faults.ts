@@ -12,7 +12,7 @@ const count = z
   .meta({ description: "Number of members with this role, chosen by the experiment's seed.", unit: "members" });
 
 /** The members that a fault targets: by role, by ordinal or as a share of all members. */
-const targetSchema = (roles: readonly [string, ...string[]]) =>
+export const targetSchema = (roles: readonly [string, ...string[]]) =>
   z.union(
     [
       z.strictObject({
@@ -69,6 +69,7 @@ const actions = {
     ...{ isAway: true, isReplaced: true, erases: "memory" },
     canLoseData: true,
   },
+  request: { done: "sent a request", state: "handling a request", back: "has responded", canLoseData: false },
 } as const satisfies Record<string, FaultTraits>;
 
 type Members = typeof memberFaults;

@@ -85,13 +85,15 @@ const planned = {
   atMs: z.number().min(0),
   /**
    * It starts when a member writes such a line, when so many of these operations have succeeded, or when an expression of Prometheus
-   * is above a value; `atMs` is the latest time for that.
+   * is above a value, or at a block; `atMs` is the latest time for that.
    */
   when: z
     .union([
       z.strictObject({ log: z.string() }),
       z.strictObject({ operations: z.array(z.string()), succeeded: z.int() }),
       z.strictObject({ promql: z.string(), above: z.number() }),
+      z.strictObject({ height: z.int() }),
+      z.strictObject({ blocks: z.int() }),
     ])
     .optional(),
   forMs: faultForMs,
@@ -133,7 +135,23 @@ const plannedUpgrade = z.strictObject({
   oneWay: z.boolean(),
 });
 
-export const plannedFaultSchema = z.union([plannedMemberFault, plannedLinkFault, plannedChange, plannedUpgrade]);
+/** A request that is sent once to each target member. */
+const plannedRequest = z.strictObject({
+  ...planned,
+  kind: z.literal("request"),
+  target: faultTarget,
+  /** As `singleRequestSchema` describes it. That schema loads the expression library, which most readers do not need. */
+  request: z.record(z.string(), z.unknown()),
+  timeoutMs: z.number().positive(),
+});
+
+export const plannedFaultSchema = z.union([
+  plannedMemberFault,
+  plannedLinkFault,
+  plannedChange,
+  plannedUpgrade,
+  plannedRequest,
+]);
 
 /** Agents that change links between pods, one on each node; absent where links are left alone. */
 const linkAgents = z.strictObject({
@@ -204,6 +222,7 @@ export type PlannedMemberFault = z.output<typeof plannedMemberFault>;
 export type PlannedLinkFault = z.output<typeof plannedLinkFault>;
 export type PlannedChange = z.output<typeof plannedChange>;
 export type PlannedUpgrade = z.output<typeof plannedUpgrade>;
+export type PlannedRequest = z.output<typeof plannedRequest>;
 
 /** Longest a connector may compare itself with a raw sender before it joins, ms; see `barrierLimitMs` in time-limits.ts. */
 export const referenceLimitMs = 140_000;
@@ -273,6 +292,10 @@ export const faultEvidenceSchema = z.strictObject({
   replicas: z.int().optional(),
   /** Image that was asked for; there where members were upgraded. */
   image: z.string().optional(),
+  /** The result of a request action at each member, shortened and without secrets. `members` is empty, since none is disturbed. */
+  answers: z.array(z.strictObject({ pod: z.string(), atMs: z.number(), ok: z.boolean(), text: z.string() })).optional(),
+  /** For a start at a block: its absolute height, and the highest head of any member at `actedAtMs`. */
+  height: z.strictObject({ wanted: z.int(), seen: z.int().nullable() }).optional(),
   plannedAtMs: z.number(),
   actedAtMs: z.number().nullable(),
   /** True only when what was asked for was seen to have happened. */
@@ -345,8 +368,10 @@ export function startOfFault({ actedAtMs, members }: Pick<FaultEvidence, "actedA
 }
 
 /** When all that a fault did was undone: links as before, members back. Null when that was not seen. */
-export function endOfFault({ healedAtMs, links, members }: FaultEvidence): number | null {
-  const ends = links === undefined ? members.map(({ readyAtMs }) => readyAtMs) : [healedAtMs ?? null];
+export function endOfFault({ healedAtMs, links, members, answers }: FaultEvidence): number | null {
+  const ends =
+    answers?.map(({ atMs }) => atMs) ??
+    (links === undefined ? members.map(({ readyAtMs }) => readyAtMs) : [healedAtMs ?? null]);
   const seen = ends.flatMap((atMs) => atMs ?? []);
   return seen.length === 0 || seen.length < ends.length ? null : Math.max(...seen);
 }

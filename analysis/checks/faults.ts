@@ -1,3 +1,4 @@
+import { isBlockEvent } from "../../schema/fault-times.ts";
 import { countOfTarget, faultTraits } from "../../schema/faults.ts";
 import type {
   FaultEvidence,
@@ -33,28 +34,58 @@ export const faultsCheck: Check<Protocol> = ({ spec, conductor }, found) => {
 function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protocol, found: Findings): void {
   const name = faultName(planned);
   const { actedAtMs } = evidence;
+  const { warmupMs, measureMs } = run.spec.phases;
+  const startAtMs = run.conductor.startAtMs ?? 0;
+  const measureFromMs = startAtMs + warmupMs;
   if (!evidence.applied || actedAtMs === null) {
-    found.failure(`${name} was not applied: ${evidence.reason ?? "the conductor gives no reason"}.`, fixes.look);
+    const missed = evidence.height === undefined ? fixes.heightAtStart : fixes.heightNotReached;
+    const usual = evidence.answers === undefined ? fixes.look : fixes.request;
+    const hasWaited = isBlockEvent(planned.when) && evidence.plannedAtMs >= measureFromMs + planned.atMs;
+    const fix = hasWaited && actedAtMs === null ? missed : usual;
+    found.failure(`${name} was not applied: ${evidence.reason ?? "the conductor gives no reason"}.`, fix);
     return;
   }
   if ("links" in planned) {
     checkLinks(planned, evidence, found);
   } else if ("program" in planned) {
     checkVersions(planned, evidence, run, found);
+  } else if ("request" in planned) {
+    const [wanted, ok] = [countOfTarget(planned.target), evidence.answers?.filter((one) => one.ok).length ?? 0];
+    if (ok !== wanted) found.failure(`${name} targeted ${plural(wanted, "pod")}, but succeeded at ${ok}.`, fixes.look);
   } else if ("target" in planned) {
     checkTarget(planned, evidence, found);
     if (planned.forMs === undefined || faultTraits[planned.kind].isReplaced) checkRestart(planned, evidence, found);
     else checkDuration(planned, evidence, found);
   }
-  const { warmupMs, measureMs } = run.spec.phases;
-  const startAtMs = run.conductor.startAtMs ?? 0;
+  if (isBlockEvent(planned.when)) checkHeight(evidence, run, found);
   const delayMs = actedAtMs - evidence.plannedAtMs;
-  if (actedAtMs >= startAtMs + warmupMs + measureMs || actedAtMs < startAtMs) {
+  if (actedAtMs >= measureFromMs + measureMs || actedAtMs < startAtMs) {
     found.failure(`${name} acted outside the measure phase, so its effect was not measured.`, fixes.look);
   } else if (delayMs > thresholds.faultDelayMs) {
     found.warning(`${name} acted ${formatMs(delayMs)} after the planned time.`, fixes.late);
   }
 }
+
+/** Checks that a fault started within one block of its height, and did not collide with another: no plan could rule that out. */
+function checkHeight(fault: FaultEvidence, { conductor }: Protocol, found: Findings): void {
+  const name = faultName(fault);
+  const { wanted = 0, seen = null } = fault.height ?? {};
+  if (seen === null || seen < wanted) found.failure(`${name} has no evidence that its height was reached.`, fixes.look);
+  else if (seen > wanted + 1) found.warning(`${name} acted at height ${seen} instead of ${wanted}.`, fixes.heightLate);
+  for (const other of conductor.faults) {
+    // Two faults that both start at blocks are reported once.
+    if (other.index === fault.index || (other.height !== undefined && other.index > fault.index)) continue;
+    const pod = fault.members.find(({ pod }) => lastsUntil(fault, other, pod) && lastsUntil(other, fault, pod))?.pod;
+    if (pod !== undefined)
+      found.failure(`${name} and ${faultName(other)} hit ${pod} at the same time.`, fixes.collided);
+  }
+}
+
+/** True if one fault hit a member, and had not ended there when the other acted. A crash may end a fault. */
+const lastsUntil = (one: FaultEvidence, { actedAtMs }: FaultEvidence, pod: string): boolean =>
+  actedAtMs !== null &&
+  faultTraits[one.kind].changes === undefined && // actions wait for faults, and may overlap them
+  one.members.some((hit) => hit.pod === pod && !hit.endedByCrash && (hit.readyAtMs ?? Infinity) > actedAtMs);
 
 /** Checks that the fault affected links and ended on time. The `links` check verifies the effect on packets. */
 function checkLinks(planned: PlannedLinkFault, evidence: FaultEvidence, found: Findings): void {

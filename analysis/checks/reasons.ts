@@ -21,6 +21,13 @@ export const reasons = {
   faults: {
     title: "Did every planned fault really happen?",
     look: "Look at the observations of the fault in conductor.json, then run again.",
+    request: "Correct the request of the action or its `ok`, raise its `timeout`, or send it to members that are up.",
+    heightAtStart:
+      "Count from the start of the measure phase with `at: {blocks: N}`, or choose a greater height. If no height could be read, check that the members serve their head.",
+    heightNotReached:
+      "Choose an earlier block, a later `by` or a longer measure phase, or find out why the chain stopped.",
+    heightLate: "Use a longer block time, or nodes with more free CPU for the conductor and the API server.",
+    collided: "Leave more blocks between the two faults, or let them hit different members.",
     overran: "Give the members more CPU, or accept that the fault lasted longer than you asked for.",
     late: "Use nodes with more free CPU for the conductor and the API server.",
     noLinks: "If the fault found no link to act on, name other links, or deploy more members.",

@@ -1,3 +1,4 @@
+import { failoverNeeds } from "../../schema/judged-operations.ts";
 import { endOfFault, type FaultEvidence } from "../../schema/run.ts";
 import type { Stretch } from "../../schema/schedule.ts";
 import type { Summary } from "../../schema/summary.ts";
@@ -25,7 +26,9 @@ export function faultEffects(
   const acts = faults.flatMap(({ actedAtMs }) => actedAtMs ?? []).sort((a, b) => a - b);
   const spans = faults.map((fault) => {
     const toMs = endOfFault(fault);
-    return fault.actedAtMs === null || toMs === null ? null : { fromMs: fault.actedAtMs, toMs };
+    // A request is answered within milliseconds, and the change that it asks for follows.
+    const afterMs = fault.answers === undefined ? 0 : failoverNeeds.onsetMs;
+    return fault.actedAtMs === null || toMs === null ? null : { fromMs: fault.actedAtMs, toMs: toMs + afterMs };
   });
   const known = spans.filter((span) => span !== null);
   if (known.length === 0) return spans.map(() => null);

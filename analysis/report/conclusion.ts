@@ -1,6 +1,7 @@
 import { faultTraits } from "../../schema/faults.ts";
 import type { ObjectiveResult, Summary } from "../../schema/summary.ts";
 import { isCountExceeded } from "../objectives.ts";
+import { heightText } from "./fault-text.ts";
 import { formatBounds, formatMetric, formatMs, formatRatio, plural, sentence } from "./format.ts";
 
 type Fault = Summary["faults"][number];
@@ -105,8 +106,10 @@ function disturbance(fault: Fault, { started, phases }: Summary): string {
       ? `${plural(members.length, "member")} ${members.length === 1 ? "was" : "were"} switched to ${image}`
       : replicas !== undefined
         ? `the network was scaled to ${plural(replicas, "member")}`
-        : `${whom} ${faultTraits[kind].done}${downtime}`;
-  const deed = `${what} after ${formatMs(Math.round((plannedAtMs - measuredFromMs) / 1000) * 1000)}`;
+        : fault.answers !== undefined
+          ? `a request was sent to ${plural(fault.answers.length, role)}`
+          : `${whom} ${faultTraits[kind].done}${downtime}`;
+  const deed = `${what}${heightText(fault)} after ${formatMs(Math.round((plannedAtMs - measuredFromMs) / 1000) * 1000)}`;
   const elected = leaderBefore !== null && leaderAfter !== null && leaderAfter !== leaderBefore;
   const subject = elected ? "the network elected a new leader and" : "the network";
   switch (fault.failover.state) {

@@ -34,6 +34,10 @@ export function faultText(
   return faultTraits[kind].label?.(fault, { ms: formatMs, ratio: formatRatio }) ?? kind;
 }
 
+/** ` at height 20` for a fault that started at a block; otherwise empty. */
+export const heightText = ({ height }: Pick<FaultEvidence, "height">): string =>
+  height?.seen == null ? "" : ` at height ${height.seen}`;
+
 /** Describes the shape of a link that is not cut. */
 function shapeText(shape: LinkShape): string {
   const values = linkAspects.flatMap((aspect) => {

@@ -155,8 +155,8 @@ export function meantText({ target, choice }: Pick<FaultEvidence, "target" | "ch
 }
 
 /** The members that a fault hit, or those at the ends of the links it was on. */
-export function hitText({ members, links }: Summary["faults"][number]): string {
-  const pods = links?.flatMap(({ from, to }) => [from, to]) ?? members.map(({ pod }) => pod);
+export function hitText({ members, links, answers }: Summary["faults"][number]): string {
+  const pods = links?.flatMap(({ from, to }) => [from, to]) ?? (answers ?? members).map(({ pod }) => pod);
   const hit = [...new Set(pods)].sort();
   const names = links !== undefined && hit.length > 3 ? `${hit.length} members` : hit.join(", ") || "nobody";
   return links === undefined ? names : `${plural(links.length, "link")} of ${names}`;

@@ -160,8 +160,9 @@ function faults(summary: Summary): Section | null {
         ...(down === undefined ? [] : [[down.untilMs, `${pod} allowed to start`] satisfies Seen]),
         [readyAtMs, `${pod} ${endedByCrash ? "crashed by another fault" : faultTraits[fault.kind].back}`],
       ]),
-      // A leader whose links were changed may well stay one.
-      ...(fault.links !== undefined && fault.leaderAfter === null
+      ...(fault.answers ?? []).map(({ atMs, pod, text }): Seen => [atMs, `${pod} ${text}`]),
+      // The leader may well stay after a request or a change of links.
+      ...((fault.links ?? fault.answers) !== undefined && fault.leaderAfter === null
         ? []
         : [
             [

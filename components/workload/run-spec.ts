@@ -12,7 +12,6 @@ import type { Resizable } from "../../schema/members.ts";
 import { expressionsOf } from "../../schema/observe.ts";
 import {
   type Endpoint,
-  type PlannedChange,
   type PlannedFault,
   type PlannedUpgrade,
   type RunSpec,
@@ -67,7 +66,7 @@ export function planRun(experiment: Experiment, run: string, place: RunPlace): R
     pods: { namespace: place.namespace, selector: { ...place.podSelector } },
     faults: [
       ...faults.map((fault, index) => planFault(fault, index, experiment)),
-      ...planActions(experiment, place).map((action, index) => ({ ...action, index: faults.length + index })),
+      ...planActions(experiment, place, faults.length),
     ],
     ...(changesOfNumber(actions).length === 0
       ? {}
@@ -86,22 +85,31 @@ export function planRun(experiment: Experiment, run: string, place: RunPlace): R
 }
 
 /** Actions as the conductor carries them out, in their order. */
-function planActions(
-  { network, actions }: Experiment,
-  { endpoints, programOf }: RunPlace,
-): (Omit<PlannedChange, "index"> | Omit<PlannedUpgrade, "index">)[] {
+function planActions(experiment: Experiment, { endpoints, programOf }: RunPlace, firstIndex: number): PlannedFault[] {
+  const { network, actions } = experiment;
   const { isOtherProgram = () => false } = systemOf(network);
   const pods = endpoints.filter((member) => !isOtherProgram(member)).map(({ pod }) => pod);
   const before = [versionText(network)];
-  return inOrder(actions).map(({ at: atMs, reconfigure, upgrade }) => {
-    if (upgrade === undefined) return { kind: "reconfigure", atMs, replicas: reconfigure?.replicas ?? 0 };
+  return inOrder(actions).map(({ at: atMs, when, reconfigure, upgrade, request }, place) => {
+    const start = { index: firstIndex + place, atMs, ...(when && { when }) };
+    if (request !== undefined) {
+      const { target, timeout: timeoutMs, ...sent } = request;
+      return {
+        kind: "request",
+        ...start,
+        target: planTarget(target, start.index, experiment),
+        request: sent,
+        timeoutMs,
+      };
+    }
+    if (upgrade === undefined) return { kind: "reconfigure", ...start, replicas: reconfigure?.replicas ?? 0 };
     const { members, oneWay } = upgrade;
     const section = upgraded(network, upgrade);
     const version = versionText(section);
     const earlier = before.filter((one) => one !== version);
     before.push(version);
     return {
-      ...{ kind: "upgrade", atMs, pods: pods.toReversed(), oneWay, version, before: earlier },
+      ...{ kind: "upgrade", ...start, pods: pods.toReversed(), oneWay, version, before: earlier },
       program: programOf?.(section) ?? { image: String(upgrade.image) },
       ...(members !== undefined && { members }),
     };

@@ -15,6 +15,7 @@ import { expectVerdict } from "../support/verdict.ts";
 const name = `e2e-quorum-${process.pid}`;
 const namespace = `orrery-${name}`;
 const nodes = [0, 1, 2, 3];
+const candidate = `0x${"0a".repeat(20)}`;
 const experiment = `schema: orrery/v1
 name: ${name}
 seed: 12
@@ -24,7 +25,14 @@ workload:
   arrival: {rate: 10/s}
   phases: {warmup: 2s, measure: 40s, cooldown: 10s}
   timeout: 60s
-faults: [{at: 5s, for: 12s, kind: pause, target: {role: validator, count: 2}}]
+faults: [{at: {blocks: 5}, for: 12s, kind: pause, target: {role: validator, count: 2}}]
+actions:
+  - at: {blocks: 3} # one vote of four changes nothing
+    request:
+      target: {role: validator}
+      post: /
+      json: {jsonrpc: "2.0", id: 1, method: istanbul_propose, params: ["${candidate}", true]}
+      timeout: 30s
 objectives:
   - {metric: lost_writes, max: 0}
   - {metric: success_ratio, min: 0.99}
@@ -72,7 +80,13 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
   test("the chain halts while two validators are paused, the report says so, and the run passes", () => {
     expectVerdict(run, "pass");
     const { metrics, warnings, faults } = run.summary;
-    expect(faults).toMatchObject([{ kind: "pause", applied: true, failover: { state: "recovered" } }]);
+    expect(faults).toMatchObject([
+      { kind: "pause", applied: true, failover: { state: "recovered" } },
+      { kind: "request", applied: true, answers: [{ ok: true, text: expect.stringContaining('"result":null') }] },
+    ]);
+    const { wanted = 0, seen } = faults[0]?.height ?? {};
+    expect(wanted).toBeGreaterThanOrEqual(early.number + 5);
+    expect(seen).toBeGreaterThanOrEqual(wanted);
     expect(metrics.halt).toBeGreaterThan(8_000);
     expect(warnings.map(({ text }) => text).join()).toMatch(/The network halted for/);
   });

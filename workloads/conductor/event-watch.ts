@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
+import type { BlockEvent } from "../../schema/fault-times.ts";
 import type { LogLine } from "../../schema/log-lines.ts";
 import { lineMatcher } from "../../schema/log-text.ts";
 import { withTimeLimit } from "../../schema/patterns.ts";
 import type { PlannedFault, Progress } from "../../schema/run.ts";
 import { instantValues } from "./prometheus.ts";
 
-type AwaitedEvent = NonNullable<PlannedFault["when"]>;
+type AwaitedEvent = Exclude<NonNullable<PlannedFault["when"]>, BlockEvent>;
 
 export interface EventSources {
   /** ms since 1970. */

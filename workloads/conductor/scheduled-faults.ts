@@ -2,9 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { linkAgentToken } from "../../schema/derived-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
+import { isBlockEvent } from "../../schema/fault-times.ts";
 import type { NetworkEvidence } from "../../schema/links.ts";
 import type { WatchedPods } from "../../schema/member-pods.ts";
-import type { FaultEvidence, RunSpec } from "../../schema/run.ts";
+import type { FaultEvidence, PlannedFault, RunSpec } from "../../schema/run.ts";
 import type { ConnectorModule } from "../core/connector.ts";
 import type { EventWatch } from "./event-watch.ts";
 import { agentsOf } from "./faults/by-agent.ts";
@@ -15,6 +16,7 @@ import { reconfigure, resizeTo } from "./faults/reconfigure.ts";
 import { askBy } from "./faults/role-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
 import { upgrade } from "./faults/upgrade.ts";
+import { HeightWatch } from "./height-watch.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { Members } from "./members.ts";
 import { ChaosMesh } from "./network/chaos-mesh.ts";
@@ -35,7 +37,7 @@ export interface RunDependencies {
   readonly kubernetes: Kubernetes;
   /** Absent where the members of the network cannot change while it serves. */
   readonly members?: Members | undefined;
-  readonly connector: (system: string) => Promise<Pick<ConnectorModule, "role" | "rewire" | "dataFormat">>;
+  readonly connector: (system: string) => Promise<Pick<ConnectorModule, "role" | "rewire" | "dataFormat" | "blocks">>;
   /** ms since 1970, never going back. */
   readonly now: () => number;
 }
@@ -96,41 +98,54 @@ export class ScheduledFaults {
   }
 
   async #carryOut(startAtMs: number): Promise<void> {
-    const { phases, faults, system, parameters } = this.#spec;
+    const { phases, faults, system, parameters, endpoints } = this.#spec;
     const { kubernetes, now, members, connector } = this.#dependencies;
-    const { role, rewire, dataFormat } = await connector(system);
+    const { events, over } = this.#course;
+    const { role, rewire, dataFormat, blocks } = await connector(system);
     const outgrown = new Outgrown(this.#spec, kubernetes, dataFormat);
-    const context = {
-      ...{ spec: this.#spec, kubernetes, now, over: this.#course.over, rewire, hit: new Set<string>() },
+    const shared = {
+      ...{ spec: this.#spec, kubernetes, now, over, rewire, hit: new Set<string>() },
       lasting: new Map(),
       role: askBy(role, parameters, this.#links),
-      save: this.#keepEvidence,
       byAgent: agentsOf(this.#spec, linkAgentToken(this.#dependencies.runKey)),
     };
     const measureAtMs = startAtMs + phases.warmupMs;
+    const reader = faults.some(({ when }) => isBlockEvent(when)) ? blocks?.(parameters) : undefined;
+    const heights = reader && new HeightWatch((member) => reader.head(member), endpoints, measureAtMs, shared);
+    const triggerOf = (when: PlannedFault["when"], limitMs: number, kept: FaultEvidence) => {
+      const save = this.#keepEvidence;
+      if (isBlockEvent(when)) {
+        if (heights === undefined) throw new Error(`the connector of ${system} cannot read blocks`);
+        return heights.trigger(when, limitMs, kept, save);
+      }
+      return {
+        save,
+        event: when && { fromMs: measureAtMs, come: () => events.until(when, measureAtMs, limitMs, over) },
+      };
+    };
     const changes = new OneAfterTheOther(); // of members, however long each takes
-    await Promise.all(
-      faults.map(async (fault) => {
-        const kept = this.#state.faults.find(({ index }) => index === fault.index);
-        const earlier = kept?.actedAtMs == null ? undefined : kept;
-        const plannedAtMs = measureAtMs + fault.atMs;
-        const { events, over } = this.#course;
-        const event = earlier === undefined ? fault.when : undefined;
-        const come = event && (() => events.until(event, measureAtMs, plannedAtMs, over));
-        const times = {
-          ...{ plannedAtMs, latestAtMs: measureAtMs + phases.measureMs },
-          ...(come && { event: { fromMs: measureAtMs, come } }),
-        };
-        if ("replicas" in fault) await changes.do(() => reconfigure(fault, times, { ...context, members }, earlier));
-        else if ("program" in fault) {
-          await changes.do(() => upgrade(fault, times, { ...context, kubernetes, outgrown }, earlier));
-        } else if ("links" in fault) await carryOutOnLinks(fault, times, { ...context, links: this.#links }, earlier);
-        else {
-          const program = faultPrograms[fault.kind];
-          await carryOut(program, fault, times, context, program.holdBack ? kept : earlier);
-        }
-      }),
-    );
+    const running = faults.map(async (fault) => {
+      const kept = this.#state.faults.find(({ index }) => index === fault.index) ?? noEvidence(fault, 0);
+      const earlier = kept.actedAtMs === null ? undefined : kept;
+      // After a restart, a fault whose event has occurred must not wait for the deadline of that event.
+      const plannedAtMs = (fault.when && earlier?.plannedAtMs) ?? measureAtMs + fault.atMs;
+      const { event, save } = triggerOf(earlier === undefined ? fault.when : undefined, plannedAtMs, kept);
+      const times = { plannedAtMs, latestAtMs: measureAtMs + phases.measureMs, event };
+      const context = { ...shared, save };
+      if ("replicas" in fault) await changes.do(() => reconfigure(fault, times, { ...context, members }, earlier));
+      else if ("program" in fault) {
+        await changes.do(() => upgrade(fault, times, { ...context, kubernetes, outgrown }, earlier));
+      } else if ("request" in fault) {
+        const { sendRequest } = await import("./faults/request.ts"); // it loads the expression library
+        await sendRequest(fault, times, context, earlier);
+      } else if ("links" in fault) await carryOutOnLinks(fault, times, { ...context, links: this.#links }, earlier);
+      else {
+        const program = faultPrograms[fault.kind];
+        await carryOut(program, fault, times, context, program.holdBack ? kept : earlier);
+      }
+    });
+    const atBlocks = Promise.allSettled(running.filter((_, place) => isBlockEvent(faults[place]?.when)));
+    await Promise.all([...running, atBlocks.then(() => heights?.end())]);
   }
 
   /** Has the profile's shapes on the links just before the load begins, after a look at the links as they are. */
@@ -174,7 +189,8 @@ export async function prepareFaults(
   { kubernetes, runKey, now }: RunDependencies,
   { over, save: saveState }: Pick<Course, "over" | "save">,
 ): Promise<string | undefined> {
-  const kinds = new Set(spec.faults.flatMap((fault) => ("target" in fault ? fault.kind : [])));
+  const faults = spec.faults.flatMap((fault) => ("target" in fault && !("request" in fault) ? fault : []));
+  const kinds = new Set(faults.map(({ kind }) => kind));
   const save = async (evidence: FaultEvidence) => {
     keep(state, evidence);
     await saveState();
@@ -182,9 +198,7 @@ export async function prepareFaults(
   const context = { spec, kubernetes, now, over, save, byAgent: agentsOf(spec, linkAgentToken(runKey)) };
   await Promise.all([...kinds].map((kind) => faultPrograms[kind].prepare?.(context)));
   const results = await Promise.allSettled(
-    spec.faults.map(
-      (fault) => "target" in fault && faultPrograms[fault.kind].holdBack?.(context, noEvidence(fault, 0), fault),
-    ),
+    faults.map((fault) => faultPrograms[fault.kind].holdBack?.(context, noEvidence(fault, 0), fault)),
   );
   const failed = results.find((result) => result.status === "rejected");
   if (failed !== undefined || over.aborted) await releaseUnstarted(context, state.faults);

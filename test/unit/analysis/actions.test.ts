@@ -3,6 +3,7 @@ import { conclusion } from "../../../analysis/report/conclusion.ts";
 import { renderReport } from "../../../analysis/report/page.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import type { ConductorResult } from "../../../schema/results.ts";
+import type { FaultEvidence } from "../../../schema/run.ts";
 import { podRecord } from "../../support/conductor-results.ts";
 import { analysed } from "./run.ts";
 
@@ -107,4 +108,48 @@ test.each([
   const { summary } = await upgradedRun(seen);
   const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
   expect(summary.reasons).toMatchObject([{ check: "faults", text }]);
+});
+
+/** A run in which a request was sent to two members 4 s into the measure phase. */
+function requestRun(outcome: Pick<FaultEvidence, "applied" | "reason">, ...results: (readonly [boolean, string])[]) {
+  const action = { index: 0, kind: "request" as const, target: { ordinals: [0, 1] } };
+  return analysed({
+    killAtMs: null,
+    editExperiment: (written) => ({
+      ...written,
+      actions: [{ at: "4s", request: { target: action.target, post: "/vote" } }],
+      objectives: [{ metric: "gap", max: "1s" }],
+    }),
+    editSpec: (spec) => ({ ...spec, faults: [{ ...action, atMs: 4_000, request: { post: "/vote" }, timeoutMs: 100 }] }),
+    editConductor: (conductor) => {
+      const atMs = (conductor.startAtMs ?? 0) + 6_000;
+      const answers = results.map(([ok, text], ordinal) => ({ pod: `kv-${ordinal}`, atMs: atMs + 0.01, ok, text }));
+      const leader = { leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null };
+      const rest = { plannedAtMs: atMs, actedAtMs: atMs, members: [], observations: [] };
+      return { ...conductor, faults: [{ ...action, ...outcome, ...leader, ...rest, answers }] };
+    },
+  });
+}
+
+const voted = [true, "responded with status 200, vote counted"] as const;
+
+test("a request is reported with its responses, and its gap covers the time after them", async () => {
+  const analysis = await requestRun({ applied: true }, voted, voted);
+  const { summary } = analysis;
+  expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ failover: { state: "none" } }] });
+  expect(summary.faults[0]?.meanwhile?.operations).toBeGreaterThan(100);
+  expect(conclusion(summary)).toContain("a request was sent to 2 members after 4 s; the network kept serving");
+  expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/request kv-0, kv-1 +proved/);
+  expect(renderReport(analysis)).toContain("kv-1 responded with status 200, vote counted");
+});
+
+test("a request that failed, or that lacks a response, makes the run invalid", async () => {
+  const reason = "kv-1 responded with a failure (status 503)";
+  const failed = await requestRun({ applied: false, reason }, voted, [false, reason]);
+  expect(failed.summary.verdict).toBe("invalid");
+  expect(failed.summary.reasons).toContainEqual(
+    expect.objectContaining({ text: `Fault 1 (request) was not applied: ${reason}.` }),
+  );
+  const { summary } = await requestRun({ applied: true }, voted);
+  expect(summary.reasons).toMatchObject([{ text: "Fault 1 (request) targeted 2 pods, but succeeded at 1." }]);
 });

@@ -42,9 +42,15 @@ export interface FaultTimes {
   readonly latestAtMs: number;
   /**
    * The event that the fault waits for, until its planned time at most; absent for faults that act at that time. `come` tells why
-   * there was none.
+   * there was none. `near` resolves shortly before the event, if that can be predicted.
    */
-  readonly event?: { readonly fromMs: number; readonly come: () => Promise<string | undefined> } | undefined;
+  readonly event?:
+    | {
+        readonly fromMs: number;
+        readonly near?: () => Promise<unknown>;
+        readonly come: () => Promise<string | undefined>;
+      }
+    | undefined;
 }
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };

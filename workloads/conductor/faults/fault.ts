@@ -22,6 +22,7 @@ export async function withEvidence(
   const evidence: Evidence = earlier === undefined ? noEvidence(fault, plannedAtMs) : structuredClone(earlier);
   if (evidence.actedAtMs === null) evidence.plannedAtMs = plannedAtMs;
   await waitUntil((event?.fromMs ?? plannedAtMs) - leadMs, context);
+  await event?.near?.(); // polling the roles is a load on the members
   const watch = new RoleWatch(context.spec.endpoints, context.role, context.now);
   try {
     if (event === undefined) await waitUntil(plannedAtMs, context);
@@ -70,6 +71,7 @@ export async function carryOut(
 /** The part of a planned fault that its evidence repeats. */
 function requestOf({ atMs: _atMs, when: _when, ...fault }: PlannedFault) {
   if ("program" in fault) return { index: fault.index, kind: fault.kind, image: fault.program.image };
+  if ("request" in fault) return { index: fault.index, kind: fault.kind, target: fault.target }; // headers may hold secrets
   if (!("links" in fault)) return fault;
   const { links: choice, ...rest } = fault;
   return { ...rest, choice };

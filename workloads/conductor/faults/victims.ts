@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { overlap } from "../../../schema/fault-meetings.ts";
-import type { Endpoint, PlannedFault, PlannedMemberFault } from "../../../schema/run.ts";
+import { isBlockEvent } from "../../../schema/fault-times.ts";
+import type { Endpoint, PlannedFault, PlannedMemberFault, PlannedRequest } from "../../../schema/run.ts";
 import { seededRandom, shuffled } from "../../core/random.ts";
 import type { FaultContext, FaultTimes } from "./context.ts";
 import type { RoleWatch } from "./role-watch.ts";
@@ -19,7 +20,7 @@ const victimStream = 0x6b69;
  * that another fault hits at the same time are left out.
  */
 export async function findVictims(
-  fault: PlannedMemberFault,
+  fault: PlannedMemberFault | PlannedRequest,
   { latestAtMs }: FaultTimes,
   context: FaultContext,
   watch: RoleWatch,
@@ -61,7 +62,7 @@ export async function findVictims(
   return `${wanted} could not be found before the measure phase ended: ${seen}`;
 }
 
-/** Tells if another fault hits the member now, or names it and is to last at the same time. */
+/** Tells if another fault hits the member now, or names it and may last at the same time. */
 function isWanted({ pod, ordinal }: Endpoint, fault: PlannedFault, { hit, spec }: FaultContext): boolean {
   const span = ({ atMs, forMs = 0 }: PlannedFault) => ({ at: atMs, for: forMs });
   return (
@@ -72,7 +73,7 @@ function isWanted({ pod, ordinal }: Endpoint, fault: PlannedFault, { hit, spec }
         "target" in other &&
         "ordinals" in other.target &&
         other.target.ordinals.includes(ordinal) &&
-        overlap(span(fault), span(other)),
+        (isBlockEvent(fault.when) || isBlockEvent(other.when) || overlap(span(fault), span(other))),
     )
   );
 }

@@ -50,6 +50,9 @@ const members = (...changes: readonly (readonly [string, number])[]) => ({
 const upgrades = (...changes: readonly object[]) => ({
   actions: changes.map((upgrade, index) => ({ at: `${5 + index}s`, upgrade })),
 });
+const sent = (fields: object) => ({
+  actions: [{ at: "8s", request: { target: { ordinals: [0] }, post: "/vote", ...fields } }],
+});
 const account = `0x${"0a".repeat(20)}`;
 const observed = { observe: { replication: {} } };
 
@@ -136,6 +139,24 @@ export const mistakes: readonly Mistake[] = [
   ["kv", upgrades({ image: "store:2", members: 4 })],
   ["kv", upgrades({ image: "store:2" }, { image: "store:2" })],
   ["custom", upgrades({ env: {} })],
+  // schema/height-problems.ts
+  ["kv", { faults: [{ ...kill({ ordinals: [0] }), at: { height: 20 } }] }],
+  ["custom", { actions: [{ ...sent({}).actions[0], at: { blocks: 20 } }] }],
+  ["quorum", { actions: [{ ...sent({}).actions[0], at: "soon" }] }],
+  ["quorum", { faults: [0, 0].map((ordinal) => ({ ...kill({ ordinals: [ordinal] }), at: { height: 20 } })) }],
+  [
+    "quorum",
+    { actions: [9, 5].map((height) => ({ at: { height }, upgrade: { image: `node:${height}` } })) },
+    { "actions[1].at": { height: 15 } },
+  ],
+  // schema/request-action.ts, request-problems.ts
+  ["kv", sent({ target: { ordinals: [7] } })],
+  ["kv", sent({ port: "admin" })],
+  ["custom", sent({ port: "admin" })],
+  ["kv", sent({ post: undefined, call: "vote" }), sent({})],
+  ["kv", sent({ json: { name: "{key.base64()}" } }), sent({ json: { name: "a" } })],
+  ["kv", { ...sent({}), faults: [pause({ ordinals: [0] })] }],
+  ["kv", { ...sent({ target: { share: 1 } }), faults: [pause({ role: "leader" })] }],
   // schema/faults.ts, fault-meetings.ts
   ["kv", { faults: [{ at: "1s", kind: "flood", target: { ordinals: [0] } }] }],
   ["kv", { faults: [{ at: "1s", target: { ordinals: [0] } }] }],

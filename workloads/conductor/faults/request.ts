@@ -1,0 +1,74 @@
+import { messageOf } from "../../../schema/errors.ts";
+import { singleRequestSchema } from "../../../schema/request-action.ts";
+import type { Endpoint, FaultEvidence, PlannedRequest, RunSpec } from "../../../schema/run.ts";
+import { compileExcerpt } from "../../core/failures.ts";
+import { compileAskOnce } from "../../custom/ask.ts";
+import { compileMeaning, statusText, variablesOf } from "../../custom/meaning.ts";
+import { clientSchema } from "../../custom/parameters.ts";
+import { secretHeaderValues } from "../../custom/requests.ts";
+import { rpcErrorIn } from "../../custom/rpc-errors.ts";
+import type { FaultContext, FaultTimes } from "./context.ts";
+import { withEvidence } from "./fault.ts";
+import { findVictims } from "./victims.ts";
+
+const mostAnswerLength = 400;
+
+/**
+ * Sends the request of an action once to each target member. It is proved when every response is a success.
+ *
+ * @param earlier Evidence saved before the conductor restarted. The request may have taken effect, so it is not sent again.
+ */
+export async function sendRequest(
+  action: PlannedRequest,
+  times: FaultTimes,
+  context: FaultContext,
+  earlier: FaultEvidence | undefined,
+): Promise<void> {
+  if (earlier !== undefined) return;
+  const send = compileSend(action, context.spec);
+  await withEvidence(action, times, context, undefined, async (evidence, watch) => {
+    // A request does not keep faults away from its members, so it marks them in a copy of the set.
+    const members = await findVictims(action, times, { ...context, hit: new Set(context.hit) }, watch);
+    if (typeof members === "string") throw new Error(members);
+    evidence.leaderBefore = watch.leader() ?? null;
+    evidence.actedAtMs = context.now();
+    evidence.reason = "no response was recorded; the request is not sent again after the conductor restarts";
+    await context.save(evidence);
+    evidence.answers = await Promise.all(
+      members.map(async ({ endpoint }) => ({ pod: endpoint.pod, ...(await send(endpoint)), atMs: context.now() })),
+    );
+    const failed = evidence.answers.filter(({ ok }) => !ok);
+    evidence.applied = failed.length === 0;
+    const others = failed.length > 1 ? `; it also failed at ${failed.length - 1} more` : "";
+    evidence.reason = `${failed[0]?.pod} ${failed[0]?.text}${others}`;
+  });
+}
+
+/** Returns a function that sends the request to one member and describes the result without secrets. */
+function compileSend({ request: planned, timeoutMs }: PlannedRequest, { parameters }: RunSpec) {
+  const request = singleRequestSchema.parse(planned);
+  // Only a custom network has named ports and a connector. All others are reached at the URLs of their endpoints.
+  const client = clientSchema.safeParse(parameters).data ?? { ports: {}, operations: {} };
+  const ask = compileAskOnce(request, client, timeoutMs);
+  const meaningOf = compileMeaning(request);
+  const excerpt = compileExcerpt([request, ...Object.values(client.operations)].flatMap(secretHeaderValues));
+  const short = (text: string) => excerpt(text, mostAnswerLength);
+  return async (endpoint: Endpoint): Promise<{ ok: boolean; text: string }> => {
+    try {
+      const answer = await ask(endpoint, { key: "", value: "" });
+      const meaning = meaningOf(answer);
+      // An RPC error means that nothing was changed, even if `ok` is true.
+      const problem = "problem" in meaning ? meaning.problem : rpcErrorIn(variablesOf(answer).json)?.message;
+      const shown = short([statusText(answer), answer.body].filter((part) => part !== "").join(", "));
+      return problem === undefined
+        ? { ok: true, text: `responded with ${shown}` }
+        : { ok: false, text: `responded with a failure (${short(problem)}): ${shown}` };
+    } catch (error) {
+      const isLate = error instanceof Error && error.name === "TimeoutError";
+      return {
+        ok: false,
+        text: `did not respond${isLate ? ` within ${timeoutMs} ms` : `: ${short(messageOf(error))}`}`,
+      };
+    }
+  };
+}
