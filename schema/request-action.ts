@@ -4,7 +4,7 @@ import { headLanguage } from "./systems/custom-chain.ts";
 import { checkRequest, operationSchema, requestFields } from "./systems/custom-requests.ts";
 import { durationSchema } from "./units.ts";
 
-const fields = requestFields(headLanguage, "/admin/compact");
+const fields = requestFields(headLanguage, { path: "/admin/compact", text: "now" });
 
 /** The request that an action sends. Its texts have no variables, so it needs other examples than an operation. */
 export const singleRequestSchema = z

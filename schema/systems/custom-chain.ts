@@ -10,7 +10,7 @@ export const headLanguage = new Language({});
 
 const heightRequest = z
   .strictObject({
-    ...requestFields(headLanguage, "/status"),
+    ...requestFields(headLanguage, { path: "/status", text: "latest" }),
     height: expressionField(answerLanguage, "string", "int").meta({
       description: "Expression for the height in the response: a number, a decimal string or a hex string with 0x.",
       examples: ["json.result.sync_info.latest_block_height"],
@@ -20,7 +20,7 @@ const heightRequest = z
 
 const blockRequest = z
   .strictObject({
-    ...requestFields(blockLanguage, "/block?height={height}"),
+    ...requestFields(blockLanguage, { path: "/block?height={height}", text: "{height}" }),
     hash: expressionField(answerLanguage, "string").meta({
       description: "Expression for the hash of the block.",
       examples: ["json.result.block_id.hash"],
@@ -49,8 +49,6 @@ export const depthSchema = z.strictObject({
       examples: [6],
     }),
 });
-
-export const defaultSettleMs = 60_000;
 
 export const settleSchema = durationSchema({ min: "1s", max: "1h" }).meta({
   description: "Longest wait after the load for pending transactions and for members that are behind. Default: 60s.",

@@ -17,13 +17,13 @@ const methods = ["get", "put", "post", "delete", "patch"] as const;
 const ways = [...methods, "call"] as const;
 
 /** Returns the fields of a request whose texts use the variables of a language. A request has exactly one of the methods. */
-export const requestFields = (language: Language, examplePath: string) => ({
+export const requestFields = (language: Language, examples: { readonly path: string; readonly text: string }) => ({
   ...(Object.fromEntries(
     methods.map((method) => [
       method,
       templateField(language, z.string().startsWith("/", { error: 'a path begins with "/"' }))
         .optional()
-        .meta({ description: `Path for a ${method.toUpperCase()} request.`, examples: [examplePath] }),
+        .meta({ description: `Path for a ${method.toUpperCase()} request.`, examples: [examples.path] }),
     ]),
   ) as Record<(typeof methods)[number], z.ZodOptional<ReturnType<typeof templateField>>>),
   call: z
@@ -44,23 +44,23 @@ export const requestFields = (language: Language, examplePath: string) => ({
     .meta({ description: "Headers.", examples: [{ "X-Consistency": "strong" }] }),
   body: templateField(language)
     .optional()
-    .meta({ description: "Body as plain text.", examples: ["{value}"] }),
+    .meta({ description: "Body as plain text.", examples: [examples.text] }),
   json: z
     .unknown()
     .transform(withoutBigints)
     .optional()
     .meta({
       description: "JSON body; its strings can contain placeholders in braces. Numbers keep all their digits.",
-      examples: [{ key: "{key.base64()}" }],
+      examples: [{ value: examples.text }],
       exactNumbers: true,
     }),
   form: z
     .record(z.string().min(1), templateField(language))
     .optional()
-    .meta({ description: "Body as HTML form fields.", examples: [{ value: "{value}" }] }),
+    .meta({ description: "Body as HTML form fields.", examples: [{ value: examples.text }] }),
 });
 
-const request = requestFields(requestLanguage, "/kv/{key}");
+const request = requestFields(requestLanguage, { path: "/kv/{key}", text: "{value}" });
 
 /** Experiments in TypeScript write large integers as bigints, which JSON cannot hold. */
 function withoutBigints(value: unknown): unknown {

@@ -56,6 +56,13 @@ const sent = (fields: object) => ({
 const account = `0x${"0a".repeat(20)}`;
 const observed = { observe: { replication: {} } };
 
+const chain = (changes: object) => ({
+  "network.chain": {
+    head: { get: "/head", height: "body" },
+    block: { get: "/block/{height}", hash: "json.hash", transactions: "json.transactions" },
+    ...{ final: "head", ...changes },
+  },
+});
 const request = (fields: object) => ({ "network.operations.get": { get: "/kv/{key}", reads: "body", ...fields } });
 
 /** One for every error text of schema/; a text without one fails the test. */
@@ -107,6 +114,12 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { objectives: [{ metric: "lost_writes", max: 0 }] }],
   ["custom", { "network.operations": { get: { call: "get it" } } }, request({})],
   ["custom", { "network.operations": { get: { call: "get" } } }, request({})],
+  // schema/systems/custom-chain.ts
+  ["custom", chain({ final: "latest" }), chain({})],
+  ["custom", chain({ block: { get: "/block", hash: "body" } }), chain({})],
+  ["custom", request({ transaction: "key" })],
+  ["custom", { ...chain({}), objectives: [{ metric: "lost_transactions", max: 0 }] }],
+  ["custom", { ...chain({}), ...request({ transaction: "key", resendAfter: "1s" }) }, request({ transaction: "key" })],
   // schema/experiment.ts, units.ts, issues.ts
   ["kv", { schema: "orrery/v9" }],
   ["kv", { name: "Upper" }],
