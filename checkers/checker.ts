@@ -173,6 +173,8 @@ interface ExperimentRules {
   operationsNeeded?(expected: number, experiment: Experiment): number;
   /** Explains why no run of the experiment could judge an objective. `place` is the path of the objective. */
   objectiveProblem?(metric: Metric, place: string, experiment: Experiment, system: AnySystem): Advice | undefined;
+  /** Explains why `orrery compare` shows a metric without judging it, unless the user asks for that metric. */
+  whyNotCompared?(metric: Metric): string | undefined;
   /** Finds settings that conflict with the checker. */
   problems?(experiment: Experiment, system: AnySystem): Finding[];
   /** Returns the checker's fields of the run specification, and the time that its recorder may need after the load. */

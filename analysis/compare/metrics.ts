@@ -57,12 +57,10 @@ const systemMetrics = {
   times: Object.assign({}, ...Object.values(systems).map(({ times }) => times)),
 } as const;
 
-const parsed = (metric: string, runs: readonly RunRecord[]): Metric | undefined =>
-  parseMetric(
-    metric,
-    { ...systemMetrics, operations: runs.flatMap((run) => Object.keys(run.operations)) },
-    allCheckers(),
-  );
+const parsed = (metric: string, runs: readonly RunRecord[]): Metric | undefined => {
+  const operations = runs.flatMap((run) => Object.keys(run.operations));
+  return parseMetric(metric, { ...systemMetrics, operations, writes: operations }, allCheckers());
+};
 
 /** Unit in which a change of a metric is written. */
 const unitOf = ({ kind, scale }: Pick<Measure, "kind" | "scale">): Threshold["unit"] =>
@@ -127,7 +125,10 @@ export function measuresOf(runs: readonly RunRecord[], thresholds: readonly Thre
 /** The reason why a metric is shown but judged on request only; undefined when it is judged. */
 export function whyOnlyShown(metric: string, runs: readonly RunRecord[]): string | undefined {
   const open = runs.every(({ conditions }) => conditions["workload.arrival.rate"] !== undefined);
-  const { subject = "", member, measure, percentile, own, scopes = [], stage } = parsed(metric, runs) ?? {};
+  const found = parsed(metric, runs);
+  const ofChecker = found?.checker?.whyNotCompared?.(found);
+  if (ofChecker !== undefined) return ofChecker;
+  const { subject = "", member, measure, percentile, own, scopes = [], stage } = found ?? {};
   if (own !== undefined && scopes.some((scope) => /^\d/.test(scope))) {
     return `it covers one member; ${subject} covers all`;
   }

@@ -68,13 +68,15 @@ export const chain: BuiltInChecker<Observed | null> = {
         const kind = subject === "block_lag" ? "count" : "duration";
         return /^(block_lag|catch_up_time)\.\d+$/.test(name) ? { ...metric, kind } : undefined;
       }
-      const isTime = ["inclusion", "finality"].includes(measure) && !Object.hasOwn(system.times, measure);
+      const isTime = ["inclusion", "finality"].includes(measure) && !system.times[measure]?.includes(subject);
       return isTime && percentile !== undefined && transactionsOf(system).includes(subject) ? metric : undefined;
     },
     forms: [`<transaction>.<inclusion|finality>.${anyPercentile}`],
     texts: { "<operation>.finality": "time from when the operation was due until its block was final at some member" },
   },
   tables: chainTables,
+  whyNotCompared: ({ definition }) =>
+    definition?.includesWarmup ? undefined : "it is measured by polling; name it with --metric to judge it",
   judgedOperations: ({ subject, percentile }, system) =>
     percentile !== undefined ? [subject] : subject.endsWith("_transactions") ? transactionsOf(system) : undefined,
   objectiveProblem: (metric, place, _, system) =>

@@ -50,7 +50,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   const text = [
     `${coverage}${forked === 0 ? ", without a fork" : ""}`,
     ...(depth > 0 ? [`the deepest reorg replaced ${plural(depth, "block")}`] : []),
-    ...(lost === undefined
+    ...(lost === undefined || transactions.acknowledged === 0
       ? []
       : [
           `of ${plural(transactions.acknowledged, "acknowledged transaction")}, ${lost === 0 ? "none" : formatCount(lost)} ${lost > 1 ? "were" : "was"} lost`,
@@ -59,7 +59,10 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   return {
     ...found,
     ...{ text, tables, coverage: `${coverage}.`, samples: transactions.samples },
-    explain: (metric) => (Number.isFinite(found.metrics[metric]) ? undefined : whyNoValue(metric, found)),
+    explain: (metric) => {
+      if (metric.endsWith("_transactions") && transactions.acknowledged === 0) return "no transaction was acknowledged";
+      return Number.isFinite(found.metrics[metric]) ? undefined : whyNoValue(metric, found);
+    },
     section: (summary) => chainSection(run, members, { ...found, text, tables }, summary),
   };
 }

@@ -75,8 +75,8 @@ export class Transactions {
     const hasExcess = objectives.some(({ metric, max = never }) => metric === "lost_transactions" && this.lost > max);
     if (this.#undecided > 0) {
       (isJudged && !hasExcess ? unknown : warnings).push({
-        text: `${plural(this.#undecided, "acknowledged transaction")} may or may not be in the final chain, because not all blocks up to the end of the wait could be read.`,
-        fix: fixes.pruned,
+        text: `${plural(this.#undecided, "acknowledged transaction")} may or may not be in the final chain, because their blocks could not be read or were not yet final when the wait ended.`,
+        fix: `${fixes.pruned} ${fixes.slow}`,
       });
     }
     if (this.lost > 0 && !objectives.some(({ metric }) => metric === "lost_transactions")) {
@@ -97,7 +97,8 @@ export class Transactions {
   #add(worker: Observed): void {
     const [run, { rows, data, texts }] = [this.#run, worker.chain_transactions];
     const seenAtMs = firstSightings(worker);
-    const { final, other } = this.#placesOf(worker);
+    const { final, other, awaited } = this.#placesOf(worker);
+    const isFinalizing = this.#finals.at(worker.endMs) > this.#finals.at((worker.waitFromMs + worker.endMs) / 2);
     const decidedAfterMs = this.#lastUnreadMs(worker, seenAtMs);
     const used = new Int32Array(texts.id.length);
     for (const acknowledged of [1, 0]) {
@@ -113,7 +114,8 @@ export class Transactions {
         if (height !== undefined) used[code] = (used[code] ?? 0) + 1;
         this.acknowledged += acknowledged;
         if (acknowledged === 1) this.#example ??= id;
-        if (acknowledged === 1 && height === undefined && dueMs <= decidedAfterMs) this.#undecided += 1;
+        const isUndecided = dueMs <= decidedAfterMs || (isFinalizing && awaited.has(id));
+        if (acknowledged === 1 && height === undefined && isUndecided) this.#undecided += 1;
         else if (acknowledged === 1 && height === undefined && ++this.lost <= mostExamples)
           this.#lostRows.push([
             id,
@@ -148,13 +150,14 @@ export class Transactions {
     this.#times.set(name, times);
   }
 
-  /** Returns the final heights of each id, and a description of any other block that contains it. */
+  /** Returns the final heights of each id, a description of any other block that contains it, and the ids in blocks above the final height. */
   #placesOf({ chain_inclusions: { rows, data, texts } }: Observed) {
-    const [final, other] = [new Map<string, number[]>(), new Map<string, string>()];
+    const [final, other, awaited] = [new Map<string, number[]>(), new Map<string, string>(), new Set<string>()];
     for (let row = 0; row < rows; row += 1) {
       const [id = "", height = 0] = [texts.id[data.id[row] ?? -1], data.height[row]];
       const hash = this.#hashAt(height);
       this.#found += 1;
+      if (hash === undefined) awaited.add(id);
       if (hash === texts.hash[data.hash[row] ?? -1])
         final.set(
           id,
@@ -162,7 +165,7 @@ export class Transactions {
         );
       else other.set(id, `block ${height}, which ${hash === undefined ? "is not final" : "was replaced"}`);
     }
-    return { final, other };
+    return { final, other, awaited };
   }
 
   /** Returns when the last block that a worker did not read became final. Transactions that were due later cannot be in it. */

@@ -35,10 +35,10 @@ export const quorum = defineSystem({
   judged: { lost_writes: ["contract_call"] },
   hasBlocks: true,
   // A minority of k Clique signers seals at most k blocks of difficulty 2, which outweigh at most 2k blocks of the others.
-  finality: (section) => ({
-    depth: section.chain?.final?.depth ?? (section.consensus === "clique" ? validatorsOf(section) : 0),
-    settle: section.chain?.settle,
-  }),
+  finality: (section) => {
+    const depth = section.chain?.final?.depth ?? (section.consensus === "clique" ? validatorsOf(section) : 0);
+    return { depth, settle: section.chain?.settle ?? Math.max(60_000, 3 * (depth + 1) * section.blockPeriod) };
+  },
   faults: [...usualFaults, ...volumeFaults],
   faultProblems,
   metrics: {

@@ -183,6 +183,12 @@ describe("no verdict", () => {
     expect(texts(unknown)).toContain(text);
   });
 
+  test("a transaction whose block the chain is still finalizing is not counted as lost", async () => {
+    const { metrics, unknown } = await judgeSimulated(plainChain({ objectives: lossObjective, depth: 35 }, 100));
+    expect(metrics.lost_transactions).toBe(0);
+    expect(texts(unknown)).toContain("were not yet final when the wait ended");
+  });
+
   test("a transaction that may be in an unread block is not counted as lost", async () => {
     const chain = plainChain({ objectives: lossObjective, blockMs: 300 });
     const hidden = chain.heightAt(loadToMs - 3_000);
