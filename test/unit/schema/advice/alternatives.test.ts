@@ -6,8 +6,8 @@ const stages = (second: string) => ({ "workload.arrival": `{stages: [{users: 4, 
 
 test.each([
   [
-    fault("kind: kill, for: 5s"),
-    /faults\[0\]\.for: unknown key "for" with kind: kill\. Write one of at, repeat, kind, target, or/,
+    fault("kind: memory, for: 5s"),
+    /faults\[0\]\.for: unknown key "for" with kind: memory\. Write one of at, repeat, kind, target, or/,
   ],
   [fault("kind: slow, for: 5s, cpus: 1"), /unknown key "cpus"\. Write one of at, repeat, for, cpu, kind, target, or/],
   [
