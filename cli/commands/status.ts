@@ -1,5 +1,6 @@
 import type { CoreV1Api } from "@kubernetes/client-node";
 import { z } from "zod";
+import { refusal } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run.ts";
 import { endpointSchema } from "../../schema/run.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
@@ -16,7 +17,12 @@ export const command = deployedCommand()
   .action(async (experiment: string, options: CommonOptions) => {
     const session = openSession(options);
     const stack = await findStack(experiment, options, session);
-    const { namespace, members } = outputsSchema.parse(await stack.outputs());
+    const outputs = outputsSchema.safeParse(await stack.outputs());
+    if (!outputs.success) {
+      const fix = "Wait for the deployment to finish, or run `orrery up` again if it failed.";
+      throw refusal(experiment, `the first deployment of the stack ${stack.name} has not finished.`, fix);
+    }
+    const { namespace, members } = outputs.data;
     const api = coreApi(kubeConfigOf((await placeOf(stack)).connection));
     const pods = await api.listNamespacedPod({ namespace });
     const statuses = memberStatuses(members, pods.items, await connections(api, namespace, members));
