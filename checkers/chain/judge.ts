@@ -1,10 +1,11 @@
+import { median } from "../../analysis/metrics/numbers.ts";
 import { formatCount, formatMs, formatTenths, plural } from "../../analysis/report/format.ts";
 import { splitMetric } from "../../schema/metric-names.ts";
 import type { TextTable } from "../../schema/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import { FinalBlocks } from "./agreement.ts";
-import { judgeCatchUp, type MemberProgress, type Network, progressOf } from "./catch-up.ts";
+import { judgeCatchUp, type MemberProgress, type Network, progressOf, releasesOf } from "./catch-up.ts";
 import { Peak, Timeline } from "./heights.ts";
 import type { Observed } from "./read.ts";
 import { type ChainRun, type Findings, fixes, listOf, noFindings, podOf, timeOf } from "./run.ts";
@@ -41,7 +42,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   blocks.judge(found);
   judgeCatchUp(run, members, network, found);
   transactions.judge(found, Object.keys(systemOf(experiment.network).times));
-  measurePace(run, network, transactions.lost > 0, found);
+  const stall = measurePace(run, network, transactions.lost > 0, found);
   const reorgs = measureReorgs(run, found);
   const coverage = judgeCoverage(run, blocks, members, network, found);
 
@@ -49,6 +50,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   const { reorg_depth: depth = 0, lost_transactions: lost, forked_heights: forked } = found.metrics;
   const text = [
     `${coverage}${forked === 0 ? ", without a fork" : ""}`,
+    ...stall,
     ...(depth > 0 ? [`the deepest reorg replaced ${plural(depth, "block")}`] : []),
     ...(lost === undefined || transactions.acknowledged === 0
       ? []
@@ -92,18 +94,24 @@ function whyNoValue(metric: string, { metrics }: Findings): string {
   return subject === "finality_gap" ? "the chain never finalized another block" : "a member did not catch up";
 }
 
-/** Measures the time between blocks. A gap that is open when the measure phase ends counts until it closes. */
+/**
+ * Measures the time between blocks. A gap that is open when the measure phase ends counts until it closes.
+ *
+ * @returns a clause about an unusually long gap, which operations do not show if a mempool acknowledges them
+ */
 function measurePace(
   run: ChainRun,
   { heads, finals }: Network,
   hasLost: boolean,
   { metrics, warnings }: Findings,
-): void {
+): string[] {
   const [fromMs, toMs] = [run.measureFromMs, run.measureFromMs + run.spec.phases.measureMs];
   const times = finals.steps.map(({ atMs }) => atMs).filter((atMs) => atMs > fromMs);
   const within = [fromMs, ...times.filter((atMs) => atMs < toMs)];
   const nextMs = times.find((atMs) => atMs >= toMs) ?? (hasLost ? Number.POSITIVE_INFINITY : toMs);
-  metrics.finality_gap = within.reduce((most, atMs, index) => Math.max(most, (within[index + 1] ?? nextMs) - atMs), 0);
+  const gaps = within.map((atMs, index) => (within[index + 1] ?? nextMs) - atMs);
+  const longestMs = gaps.reduce((most, ms) => Math.max(most, ms), 0);
+  metrics.finality_gap = longestMs;
   if (nextMs === Number.POSITIVE_INFINITY) {
     const text = `The chain finalized no block after height ${finals.at(toMs)}, at ${timeOf(run, within.at(-1) ?? fromMs)}, although transactions were waiting.`;
     warnings.push({ text, fix: "To fail such runs, add an objective on finality_gap." });
@@ -111,17 +119,20 @@ function measurePace(
   const steps = heads.steps.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
   const [first, last] = [steps[0], steps.at(-1)];
   if (first && last && last !== first) metrics.block_time = (last.atMs - first.atMs) / (last.height - first.height);
+  if (longestMs === Number.POSITIVE_INFINITY) return [`the chain stopped at final height ${finals.at(toMs)}`];
+  return longestMs > Math.max(5_000, 5 * median(gaps)) ? [`no block became final for ${formatTenths(longestMs)}`] : [];
 }
 
-/** Adds the metrics of the reorgs after the warm-up, and returns the deepest ones. */
+/** Adds the metrics of the reorgs after the warm-up, and returns the deepest ones, those near the end of a fault first. */
 function measureReorgs(run: ChainRun, { metrics }: Findings): TextTable {
-  const { data } = run.all.chain_reorgs;
+  const [{ data }, releases] = [run.all.chain_reorgs, releasesOf(run.faults)];
   const reorgs = Array.from(data.member, (member, row) => {
     const [timeUs = 0, height = 0, depth = 0] = [data.time_us[row], data.height[row], data.depth[row]];
-    return { member, atMs: timeUs / 1000, height, depth };
+    const afterFaultMs = Math.min(...releases.map((releaseMs) => Math.abs(timeUs / 1000 - releaseMs)), 1e12);
+    return { member, atMs: timeUs / 1000, height, depth, afterFaultMs };
   })
     .filter(({ atMs }) => atMs >= run.measureFromMs)
-    .sort((one, other) => other.depth - one.depth);
+    .sort((one, other) => other.depth - one.depth || one.afterFaultMs - other.afterFaultMs);
   const byMember = Map.groupBy(reorgs, ({ member }) => member);
   metrics.reorgs = Math.max(0, ...[...byMember.values()].map(({ length }) => length));
   metrics.reorg_depth = reorgs[0]?.depth ?? 0;

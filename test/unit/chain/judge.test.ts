@@ -68,7 +68,9 @@ describe("metrics", () => {
 
   test("a halt that begins just before the load ends counts until it is over", async () => {
     const heightAt = (ms: number) => 5 + Math.floor((ms < 12_000 ? ms : Math.max(12_000, ms - 9_000)) / 1_000);
-    expect((await judgeSimulated(plainChain({ heightAt }))).metrics).toMatchObject({
+    const { metrics, text } = await judgeSimulated(plainChain({ heightAt }));
+    expect(text).toContain("no block became final for 10 s");
+    expect(metrics).toMatchObject({
       finality_gap: 10_000,
       lost_transactions: 0,
     });
