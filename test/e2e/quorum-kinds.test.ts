@@ -81,6 +81,7 @@ workload:
 
   test("the run passes, and every operation reached the chain", () => {
     expectVerdict(run, "pass");
+    expect(run.summary.metrics).toMatchObject({ forked_heights: 0, lost_transactions: 0 });
     const operations = Object.entries(run.summary.operations);
     expect(operations.length).toBeGreaterThan(1);
     for (const [operation, { count, errors }] of operations) {
