@@ -1,0 +1,53 @@
+import { expect, test } from "vitest";
+import { heightsChart } from "../../../analysis/report/heights.ts";
+import { secondsOf } from "../../../cli/ui/seconds.ts";
+import { specOf } from "../../support/simulated-chain.ts";
+
+const progress = {
+  phase: "measure",
+  offered: 0,
+  completed: 0,
+  failed: 0,
+  inFlight: 0,
+  ratePerSecond: 0,
+  p99Ms: null,
+} as const;
+const chartOf = (samples: Parameters<typeof heightsChart>[0], members: number) =>
+  heightsChart(samples, { spec: specOf(members, 0), measureFromMs: 0 }, { faults: [] }, 10_000);
+
+test("the live page draws the heights that the first worker reports, also after the load", () => {
+  const seconds = secondsOf();
+  for (const [state, second, heights] of [
+    ["running", 1, [4, 4]],
+    ["running", 1, [4, 4]],
+    ["collecting", 2, [5, null]],
+  ] as const) {
+    const worker = { index: 0, joinedAtMs: 0, doneAtMs: null, lastSeenAtMs: 1_000 * second };
+    seconds.add({ startAtMs: 0, state, workers: [{ ...worker, progress: { ...progress, heights: [...heights] } }] });
+  }
+  expect(chartOf(seconds.heights(1_000), 2).series).toMatchObject([
+    {
+      name: "member-0",
+      points: [
+        [0, 4],
+        [1, 5],
+      ],
+    },
+    {
+      name: "member-1",
+      points: [
+        [0, 4],
+        [1, null],
+      ],
+    },
+  ]);
+});
+
+test("a large network is drawn as its highest, median and lowest height", () => {
+  const { series } = chartOf([{ atMs: 0, heights: [9, 9, 9, 8, 8, 8, 8, 2, null] }], 9);
+  expect(series.map(({ name, points }) => [name, points[0]?.[1]])).toEqual([
+    ["highest", 9],
+    ["median", 8],
+    ["lowest", 2],
+  ]);
+});
