@@ -141,8 +141,9 @@ const ownTags = new Map<ImageName, Promise<string>>();
 
 /** The tag of an image as its inputs are: a hash of everything that goes into it, the same whoever builds it. */
 export async function contentTag(name: ImageName): Promise<string> {
-  const { context } = recipeOf(name);
+  const { context, parts } = recipeOf(name);
   if (context !== undefined) return shorten(hashOfMachine().update(await hashContext(context)));
+  if (parts.some(({ kind }) => kind === "local")) return await ownTag(name); // users' files change at any time
   const tag = ownTags.get(name) ?? ownTag(name);
   ownTags.set(name, tag);
   return await tag;

@@ -29,7 +29,7 @@ export async function lastStageOf(name: ImageName): Promise<string> {
 
 /** A build file with what the recipe says in the places for it; compilers and BASE are arguments of the build. */
 async function readBuildFile(name: ImageName): Promise<string> {
-  const { buildFile, parts, entrypoint, user = "65532:65532" } = recipeOf(name);
+  const { buildFile, parts, entrypoint, values: further, user = "65532:65532" } = recipeOf(name);
   const text = await readFile(resolve(sourceRoot, "images", buildFile), "utf8");
   const programs = parts.flatMap((part) => (part.kind === "tool" || part.kind === "cargo" ? [part.to] : []));
   const values: Readonly<Record<string, string | undefined>> = {
@@ -38,6 +38,7 @@ async function readBuildFile(name: ImageName): Promise<string> {
     PACKAGES: parts.flatMap((part) => (part.kind === "distribution" ? part.packages : [])).join(" "),
     USER: user,
     ENTRYPOINT: JSON.stringify(entrypoint ?? [`/usr/local/bin/${programs[0]}`]),
+    ...further,
   };
   return text.replaceAll(/\$\{(\w+)\}/g, (place, value: string) => values[value] ?? place);
 }

@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { exec } from "../toolchain/exec.ts";
+import { requireGo } from "../toolchain/go-build.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { takesOverlay } from "../toolchain/overlay.ts";
 import { runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
@@ -73,6 +74,7 @@ export async function requireCompilers(home: OrreryHome, names: readonly ImageNa
     const spec = recipeOf(name);
     const crates = spec.parts.flatMap((part) => (part.kind === "cargo" ? [part.crate] : []));
     for (const crate of new Set(crates)) await requireRust(crate);
+    for (const part of spec.parts) if (part.kind === "go") await requireGo(home, part.program);
   }
 }
 

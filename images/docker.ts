@@ -78,7 +78,7 @@ async function build(image: BuiltImage, archive: string, { home, signal, onCompi
   const { context, buildFile } = recipeOf(name);
   const folder = await mkdtemp(join(home.images, "context-"));
   const onLine = (line: string) => {
-    const compiled = /\bCompiling (\S+) v\d/.exec(line)?.[1];
+    const compiled = (/\bCompiling (\S+) v\d/.exec(line) ?? /^#\d+ [\d.]+ (\w\S*\/\S+)$/.exec(line))?.[1]; // Rust, Go
     if (compiled !== undefined) onCompile?.(compiled);
   };
   try {

@@ -28,11 +28,20 @@ export async function hashContext(folder: string, files?: readonly string[]): Pr
   if (existsSync(list)) ignored.add(await readFile(list, "utf8"));
   const hash = createHash("sha256").update(await readFile(buildFileIn(folder)));
   const names = files?.slice() ?? (await readdir(folder, { recursive: true }));
-  for (const name of ignored.filter(names).sort()) {
+  return await hashFiles(folder, ignored.filter(names), hash, files === undefined ? undefined : 0o100);
+}
+
+/** Completes a hash with the names, the modes under `modeMask` and the contents of files in a folder. */
+export async function hashFiles(
+  folder: string,
+  names: readonly string[],
+  hash = createHash("sha256"),
+  modeMask = 0o177777,
+): Promise<string> {
+  for (const name of names.toSorted()) {
     const path = join(folder, name);
     const info = await lstat(path);
-    const mode = files === undefined ? info.mode : info.mode & 0o100;
-    hash.update(`\0${name}\0${mode.toString(8)}\0`);
+    hash.update(`\0${name}\0${(info.mode & modeMask).toString(8)}\0`);
     if (info.isSymbolicLink()) hash.update(await readlink(path));
     if (info.isFile()) hash.update(await readFile(path));
   }

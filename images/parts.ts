@@ -5,11 +5,13 @@ import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { ifMissing } from "../toolchain/files.ts";
+import { runGoInstall } from "../toolchain/go-build.ts";
 import { unpackedName, unpackPackages } from "../toolchain/packages.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { ownSources, type ToolSpec } from "../toolchain/tool-spec.ts";
 import { tools } from "../toolchain/versions.ts";
 import type { ImageWork } from "./archive.ts";
+import { goInstallScript, hashLocal, placeBusybox } from "./assembled.ts";
 import { cargoBuild } from "./cargo.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
 import { placeProject, projectFingerprint } from "./npm-project.ts";
@@ -51,6 +53,12 @@ export async function fingerprint(part: ImagePart): Promise<string> {
   switch (part.kind) {
     case "files":
       return await hashTree(join(sourceRoot, part.from));
+    case "local":
+      return await hashLocal(part.from);
+    case "go":
+      return `${part.program} ${await hashTree(join(sourceRoot, goInstallScript))}`;
+    case "busybox":
+      return unpackedName(["busybox-static"]);
     case "tool":
     case "cargo": {
       const hashes = await Promise.all(sourcesOf(part).map((path) => hashTree(join(sourceRoot, path))));
@@ -81,8 +89,13 @@ export async function place(part: ImagePart, folder: string, context: PartContex
   await mkdir(dirname(to), { recursive: true });
   switch (part.kind) {
     case "files":
+    case "local":
     case "npm":
       return await copyPart(part, to);
+    case "go":
+      return await runGoInstall(join(sourceRoot, goInstallScript), part.program, to, context);
+    case "busybox":
+      return await placeBusybox(to, context);
     case "tool":
       return await cp(await realpath(context.program(part.program)), to);
     case "cargo":
@@ -112,8 +125,11 @@ export async function place(part: ImagePart, folder: string, context: PartContex
 export async function placeSources(part: ImagePart, folder: string, work: ImageWork): Promise<void> {
   switch (part.kind) {
     case "files":
+    case "local":
     case "npm":
       return await copyPart(part, join(folder, part.to));
+    case "go":
+      return await cp(join(sourceRoot, goInstallScript), join(folder, goInstallScript));
     case "tool":
     case "cargo":
       for (const path of sourcesOf(part)) {
@@ -124,12 +140,15 @@ export async function placeSources(part: ImagePart, folder: string, work: ImageW
     case "npm-project": // Docker makes native parts, for the system of the image
       return await placeProject({ ...part, rebuild: [] }, join(folder, part.to), work);
     case "node":
+    case "busybox":
     case "distribution":
       return;
   }
 }
 
-async function copyPart(part: Extract<ImagePart, { kind: "files" | "npm" }>, to: string): Promise<void> {
+async function copyPart(part: Extract<ImagePart, { kind: "files" | "local" | "npm" }>, to: string): Promise<void> {
+  if (part.kind === "local")
+    return await cp(await realpath(part.from), to, { recursive: true, verbatimSymlinks: true });
   if (part.kind === "files") {
     return await cp(join(sourceRoot, part.from), to, { recursive: true, verbatimSymlinks: true, filter: isCopied });
   }

@@ -69,7 +69,14 @@ async function ingredientsOf(name: ImageName, context: ImageWork): Promise<Ingre
 async function partIngredients(part: ImagePart, context: ImageWork): Promise<Ingredient[]> {
   switch (part.kind) {
     case "files":
+    case "local":
       return [];
+    case "go": {
+      const [name = "", version = ""] = part.program.split("@");
+      return [{ type: "golang", name, version }];
+    }
+    case "busybox":
+      return await partIngredients({ ...part, kind: "distribution", packages: ["busybox-static"] }, context);
     case "tool":
       return await programIngredients(part.program, context);
     case "cargo":

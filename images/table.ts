@@ -1,7 +1,9 @@
+import { type AssembledImage, assemblyOf, isAssembledImage } from "../schema/assembled-image.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { type FolderImage, folderOf, isFolderImage } from "../schema/folder-image.ts";
 import { isPackagesImage, type PackagesImage, packagesIn } from "../schema/packages-image.ts";
 import { distribution } from "../toolchain/packages.ts";
+import { assembledRecipe } from "./assembled.ts";
 import { buildFileIn } from "./folder.ts";
 import type { NpmProject } from "./npm-project.ts";
 import { postgresPart } from "./postgres.ts";
@@ -17,6 +19,12 @@ export type ImagePart =
   | { readonly kind: "cargo"; readonly crate: string; readonly program: string; readonly to: string }
   /** A folder or file of this repository as it is. */
   | { readonly kind: "files"; readonly from: string; readonly to: string }
+  /** A file or folder of the user's, by its absolute path. */
+  | { readonly kind: "local"; readonly from: string; readonly to: string }
+  /** A program from the Go module proxy, as `<package>@<version>`; `to` is its folder. */
+  | { readonly kind: "go"; readonly program: string; readonly to: string }
+  /** A shell and the usual commands; `to` is the root of the image. */
+  | { readonly kind: "busybox"; readonly to: string }
   /** The npm packages that the TypeScript files of some folders import, with all they depend on. */
   | { readonly kind: "npm"; readonly importedBy: readonly string[]; readonly to: string }
   /** The packages of an npm project of its own, for programs that are not this project's. */
@@ -45,6 +53,8 @@ export interface ImageSpec {
   readonly upstream?: string;
   /** Build file beside this one; `build-file.ts` fills in what is in it between `${` and `}`. */
   readonly buildFile: string;
+  /** Further values for the build file. */
+  readonly values?: Readonly<Record<string, string>>;
   /** Default: the first program among its parts. */
   readonly entrypoint?: readonly string[];
   /** User and group of compiled programs, by their numbers; default 65532. */
@@ -297,31 +307,38 @@ export const isForAmd64Alone = (reference: string): boolean =>
 
 /** Upstream's image of a name; undefined for programs of our own. */
 export function upstreamImage(name: string): string | undefined {
+  if (isAssembledImage(name)) return assemblyOf(name)?.pull;
   const spec = isImageName(name) ? recipeOf(name) : undefined;
   return spec?.upstream ?? (Object.hasOwn(pulledImages, name) ? pulledImages[name] : undefined);
 }
 
-/** Name of an image that can be built: one of the table, of distribution packages, or of a folder of the user's. */
-export type ImageName = keyof typeof images | PackagesImage | FolderImage;
+/** Name of an image that can be built: one of the table, or one that an experiment describes. */
+export type ImageName = keyof typeof images | PackagesImage | FolderImage | AssembledImage;
 
 /** True for names of images that can be built. */
 export function isImageName(name: string): name is ImageName {
-  return Object.hasOwn(images, name) || isPackagesImage(name) || isFolderImage(name);
+  return Object.hasOwn(images, name) || isPackagesImage(name) || isFolderImage(name) || isAssembledImage(name);
 }
+
+const nameTheExperiment = "Give `orrery images` the experiment file instead of this name.";
 
 /**
  * The recipe of an image.
  *
- * @throws EnvironmentError for the image of a folder that no experiment has named
+ * @throws EnvironmentError for an image that only an experiment describes, if none was read
  */
 export function recipeOf(name: ImageName): ImageSpec {
   if (isFolderImage(name)) {
     const context = folderOf(name);
     if (context === undefined) {
-      const fix = "Build and push it with Docker, and write its reference into the experiment: image: <reference>.";
-      throw new EnvironmentError(`Only the experiment that names its folder can build ${name}.`, fix);
+      throw new EnvironmentError(`Only the experiment that names its folder can build ${name}.`, nameTheExperiment);
     }
     return { description: `built from ${context}`, buildFile: buildFileIn(context), parts: [], context };
+  }
+  if (isAssembledImage(name)) {
+    const assembly = assemblyOf(name);
+    if (assembly !== undefined) return assembledRecipe(assembly);
+    throw new EnvironmentError(`Only the experiment that describes ${name} can build it.`, nameTheExperiment);
   }
   if (!isPackagesImage(name)) return images[name];
   return {

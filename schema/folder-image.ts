@@ -22,17 +22,18 @@ export function formerName(name: string): string {
   return folder === undefined ? name : nameOf(folder);
 }
 
-function nameOf(place: string): FolderImage {
-  const word =
-    basename(place)
-      .toLowerCase()
-      .replaceAll(/[^a-z0-9]+/g, "-")
-      .replaceAll(/^-|-$/g, "") || "root";
-  return `folder__${word}-${createHash("sha256").update(place).digest("hex").slice(0, 4)}`;
-}
+const nameOf = (place: string): FolderImage =>
+  `folder__${wordOf(place)}-${createHash("sha256").update(place).digest("hex").slice(0, 4)}`;
+
+/** The last element of a path, in the characters that an image name may have. */
+export const wordOf = (path: string): string =>
+  basename(path)
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, "-")
+    .replaceAll(/^-|-$/g, "") || "root";
 
 /** Path of a folder in its git repository; the whole path where it is in none. */
-function placeOf(folder: string): string {
+export function placeOf(folder: string): string {
   for (let top = folder; top !== dirname(top); top = dirname(top)) {
     if (existsSync(join(top, ".git"))) return relative(top, folder);
   }

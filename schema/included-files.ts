@@ -12,8 +12,8 @@ const mostBytes = 2 ** 20;
 const mostOfModule = 512 * 2 ** 10;
 
 /**
- * Puts the content of other files where a document names them, `connector: !file redis.ts`, and the whole path of folders that
- * images are made of, `image: {build: ./node}`. Paths are relative to the document's own file.
+ * Puts the content of other files where a document names them, `connector: !file redis.ts`, and the absolute paths of the folders
+ * and files that images are made of, `image: {build: ./node}`. Paths are relative to the document's own file.
  *
  * @param locate Tells the line of an offset, for messages
  * @returns whether there were any
@@ -24,10 +24,12 @@ export function includeFiles(document: Document, file: string, locate: (offset: 
   visit(document, {
     Pair: (_, { key, value }) => {
       if (!isScalar(key) || key.value !== "image" || !isMap(value)) return;
-      const folder = value.get("build", true);
-      if (typeof folder?.value !== "string" || isAbsolute(folder.value)) return;
-      folder.value = resolve(dirname(file), folder.value);
-      isChanged = true;
+      const files = value.get("files", true);
+      for (const path of [value.get("build", true), ...(isMap(files) ? files.items.map((item) => item.value) : [])]) {
+        if (!isScalar(path) || typeof path.value !== "string" || path.value === "" || isAbsolute(path.value)) continue;
+        path.value = resolve(dirname(file), path.value);
+        isChanged = true;
+      }
     },
     Scalar: (_, node, parents) => {
       if (node.tag !== "!file") return;
@@ -47,7 +49,8 @@ export function includeFiles(document: Document, file: string, locate: (offset: 
   return isChanged;
 }
 
-const intoImage = "Put it into an image: `image: {build: ./folder}` builds one from a folder with a Dockerfile.";
+const intoImage =
+  "Put it into an image: `image: {files: {/path: ./file}}`, or `image: {build: ./folder}` with a Dockerfile.";
 
 function readIncluded(path: string, at: string): Buffer {
   let bytes: Buffer;

@@ -4,6 +4,7 @@ import { buildWithDocker, pullCompilers } from "../images/docker.ts";
 import { parseReference } from "../images/reference.ts";
 import { type ImageFacts, imageSource, namedReference } from "../images/source.ts";
 import { type ImageName, isImageName } from "../images/table.ts";
+import { assemblyOf } from "../schema/assembled-image.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { hasApt } from "../toolchain/apt.ts";
 import { dockerEngine } from "../toolchain/docker-engine.ts";
@@ -96,16 +97,19 @@ export async function planImages(
   for (const name of names) {
     const source = imageSource(name, { named: settings.images, built, ...facts });
     if (source === undefined) throw missingImages([name], true);
+    const published = assemblyOf(name)?.pull;
     if ("build" in source) {
+      if (published !== undefined) progress.note(`${name} is used instead of ${published}: it was built here before`);
       build.push(source.build);
     } else if (!isImageName(name) || namedReference(settings.images, name) !== undefined) {
       pull.push(source);
     } else {
       const reason = await unreachable(parseReference(source.reference).registry);
       if (reason === undefined) {
+        if (published !== undefined) progress.note(`the image ${published} is pulled from its registry`);
         pull.push({ ...source, otherwise: name });
       } else {
-        progress.note(`the image ${name} is built here: ${reason}`);
+        progress.note(`the image ${name} is built here${published ? ` instead of ${published}` : ""}: ${reason}`);
         build.push(name);
       }
     }

@@ -180,7 +180,12 @@ export const suites = {
     setup: ["cluster"],
     covers: ["components/observability", "workloads/core/telemetry", "toolchain/{jaeger,otel-collector}"],
   },
-  images: { level: "all", include: integration("images", "kube-score"), setup: ["cluster"], covers: ["images"] },
+  images: {
+    level: "all",
+    include: integration("images", "go-install", "kube-score"),
+    setup: ["cluster"],
+    covers: ["images"],
+  },
   plugin: {
     level: "all",
     include: integration("plugin/*", "crd"),

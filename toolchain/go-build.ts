@@ -18,6 +18,8 @@ import { type GoBuild, linkerFlags, type ToolContext, type ToolSpec, type Versio
 /** From this version on, the Go command fetches the version that a module asks for. */
 export const oldestGo = "1.21";
 
+const installGo = `Install Go ${oldestGo} or later (https://go.dev/dl, or the package golang-go where it is new enough) and put it on PATH.`;
+
 /** Go's caches grow by about this much for a second of compiling. */
 const bytesPerCpuSecond = 7_000_000;
 
@@ -47,6 +49,38 @@ export async function buildWithGo(
     },
     { signal: context.signal, onWait },
   );
+}
+
+/**
+ * Runs a script that builds a program from the module proxy into a folder, with the caches of the other Go builds.
+ *
+ * @param program `<package>@<version>`
+ * @throws EnvironmentError when Go is missing or too old, or the build fails
+ */
+export async function runGoInstall(
+  script: string,
+  program: string,
+  folder: string,
+  { home, signal, onCompile }: Pick<ToolContext, "home" | "signal"> & { readonly onCompile?: (name: string) => void },
+): Promise<void> {
+  await requireGo(home, program);
+  await requireBuildSpace({ home, environment: process.env }, 300);
+  const env = goEnvironment(home, process.env);
+  const onLine = (line: string) => /^(go: downloading .+|\S+)$/.test(line) && onCompile?.(line);
+  const build = async () => {
+    await mkdir(env.GOTMPDIR as string, { recursive: true });
+    await run("sh", [script, program, folder], { env, signal, onLine });
+  };
+  await withLock(join(home.locks, "go-build"), build, { signal }).catch((error: Error) =>
+    failBuild({ signal }, { output: program }, error),
+  );
+}
+
+/** @throws EnvironmentError when Go is missing or too old to build a program */
+export async function requireGo(home: OrreryHome, program: string): Promise<void> {
+  const found = await findProgram(goProbe, goEnvironment(home, process.env), {});
+  if (found.programs !== undefined) return;
+  throw new EnvironmentError(`${program} cannot be built, because ${found.reason}.`, `${installGo} Or start Docker.`);
 }
 
 /**
@@ -190,7 +224,7 @@ async function requireCompilers(context: ToolContext, name: string, spec: ToolSp
     const why = `${name} is unavailable: ${tried.join("; ")}; and it cannot be built, because ${found.reason}.`;
     throw new EnvironmentError(why, fix);
   };
-  await require(goProbe, `Install Go ${oldestGo} or later (https://go.dev/dl, or the package golang-go where it is new enough) and put it on PATH.`);
+  await require(goProbe, installGo);
   if (!spec.build?.some(({ cgo }) => cgo)) return;
   await require({
     command: [context.environment.CC || "gcc", "--version"],
@@ -199,7 +233,7 @@ async function requireCompilers(context: ToolContext, name: string, spec: ToolSp
   }, "Install a C compiler with the static C library (packages gcc and libc6-dev; gcc and glibc-static on Fedora).");
 }
 
-function failBuild({ signal }: ToolContext, build: GoBuild, error: Error): never {
+function failBuild({ signal }: Pick<ToolContext, "signal">, build: Pick<GoBuild, "output">, error: Error): never {
   signal?.throwIfAborted();
   const offline = /dial tcp|no such host|i\/o timeout|connection refused|proxyconnect|TLS handshake/.test(
     error.message,

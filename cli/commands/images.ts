@@ -9,7 +9,10 @@ import { type PushedImage, pushImages, type Registry, verifyImages } from "../..
 import { softwareBill } from "../../images/sbom.ts";
 import { type ImageName, type ImageSpec, images, isImageName } from "../../images/table.ts";
 import { exitCodes, InputError, refusal } from "../../schema/errors.ts";
+import { loadExperiment } from "../../schema/load.ts";
+import { systemOf } from "../../schema/systems/index.ts";
 import { formatBytes } from "../../schema/units.ts";
+import { versionsOf } from "../../schema/upgrades.ts";
 import { buildHere, buildsItself } from "../../targets/images.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools } from "../../toolchain/toolchain.ts";
@@ -27,7 +30,10 @@ interface OutputFlags extends CommonOptions {
 const verb = (name: string, description: string): Command =>
   new Command(name).description(description).option("--json", "print the result as JSON");
 
-const namesArgument = ["[names...]", "image names (default: all images that experiments use)"] as const;
+const namesArgument = [
+  "[names...]",
+  "image names or experiment files (default: all images that experiments use)",
+] as const;
 
 const registryVerb = (name: string, description: string): Command =>
   verb(name, description)
@@ -49,7 +55,7 @@ const build = verb("build", "build missing images")
   .argument(...namesArgument)
   .action(async (names: string[], options: CommonOptions) => {
     const session = openSession(options);
-    const wanted = knownNames(names);
+    const wanted = await knownNames(names);
     const built = (await buildsItself(OrreryHome.fromEnvironment(), wanted))
       ? (await buildAll(wanted, session)).built
       : (await buildHere(wanted, workOptions(session))).images;
@@ -72,7 +78,7 @@ const load = targetCommand("load")
   .action(async (names: string[], options: CommonOptions) => {
     const session = openSession(options);
     const { module, settings } = await chooseTarget(options);
-    const loaded = await module.load(settings, knownNames(names), workOptions(session));
+    const loaded = await module.load(settings, await knownNames(names), workOptions(session));
     session.console.settle();
     session.console.result(loaded.map(({ reference }) => reference).join("\n"), loaded);
   });
@@ -82,7 +88,7 @@ const bill = verb("sbom", "build images and write a CycloneDX SBOM for each")
   .option("-o, --output <folder>", "output folder for <image>.cdx.json", ".")
   .action(async (names: string[], options: OutputFlags) => {
     const session = openSession(options);
-    const { built, home } = await buildAll(knownNames(names), session);
+    const { built, home } = await buildAll(await knownNames(names), session);
     await mkdir(options.output, { recursive: true });
     const files: string[] = [];
     for (const image of built) {
@@ -101,7 +107,7 @@ const context = verb("context", "write build contexts for Docker and BuildKit, w
     const session = openSession(options);
     const home = OrreryHome.fromEnvironment();
     await home.prepare();
-    const list = await writeContexts(home, knownNames(names), options.output, session.signals.command);
+    const list = await writeContexts(home, await knownNames(names), options.output, session.signals.command);
     session.console.settle();
     session.console.result(list.map(({ name, tag }) => `${join(options.output, name)}  ${tag}`).join("\n"), list);
   });
@@ -109,7 +115,7 @@ const context = verb("context", "write build contexts for Docker and BuildKit, w
 const push = registryVerb("push", "build images, push them to a registry and print the values for --image").action(
   async (prefix: string, names: string[], options: RegistryFlags) => {
     const session = openSession(options);
-    const pushed = await pushAll(knownNames(names), registryOf(prefix, options), session);
+    const pushed = await pushAll(await knownNames(names), registryOf(prefix, options), session);
     session.console.settle();
     session.console.result(pushed.map(({ name, reference }) => `${name}=${reference}`).join("\n"), pushed);
   },
@@ -119,7 +125,7 @@ const verify = registryVerb("verify", "check that a registry has the images buil
   async (prefix: string, names: string[], options: RegistryFlags) => {
     const session = openSession(options);
     const registry = registryOf(prefix, options);
-    const { built, tools, home } = await buildAll(knownNames(names), session);
+    const { built, tools, home } = await buildAll(await knownNames(names), session);
     const verified = await verifyImages(home, tools.path("buildah"), built, registry);
     session.console.settle();
     session.console.result(verified.map(({ outcome, tagged }) => `${outcome}  ${tagged}`).join("\n"), verified);
@@ -148,8 +154,16 @@ async function buildAll(names: readonly ImageName[], session: Session) {
   return { built: await buildImages(home, tools, names, workOptions(session)), tools, home };
 }
 
+/** The buildable images that the network of an experiment file runs. */
+async function imagesOfNetwork(file: string): Promise<string[]> {
+  const { experiment } = await loadExperiment(file);
+  const names = versionsOf(experiment).flatMap((network) => systemOf(network).images(network, false));
+  return [...new Set(names)].filter(isImageName);
+}
+
 /** The names as they are in the table; without any, all that pods of experiments run. */
-function knownNames(names: readonly string[]): ImageName[] {
+async function knownNames(given: readonly string[]): Promise<ImageName[]> {
+  const names = (await Promise.all(given.map((one) => (/\.ya?ml$/.test(one) ? imagesOfNetwork(one) : [one])))).flat();
   const fix = `Images are ${Object.keys(images).join(", ")}.`;
   const unknown = names.filter((name) => !isImageName(name));
   if (unknown.length > 0) {
@@ -158,7 +172,7 @@ function knownNames(names: readonly string[]): ImageName[] {
   const runByPods = Object.entries<ImageSpec>(images).flatMap(([name, { internal }]) =>
     internal === true ? [] : [name],
   );
-  return (names.length > 0 ? names : runByPods).filter(isImageName);
+  return (given.length > 0 ? names : runByPods).filter(isImageName);
 }
 
 function registryOf(prefix: string, { insecure }: RegistryFlags): Registry {

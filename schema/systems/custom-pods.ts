@@ -1,7 +1,7 @@
 import { z } from "zod";
+import { assembledImage, assemblySchema } from "../assembled-image.ts";
 import { Language, templateField } from "../expressions.ts";
 import { folderImage } from "../folder-image.ts";
-import { packagesImage } from "../packages-image.ts";
 import { plainText } from "../plain-text.ts";
 import { cpuSchema, sizeSchema } from "../units.ts";
 import { type NeededSecret, secretPath } from "./system.ts";
@@ -28,32 +28,22 @@ const secretValue = z.strictObject({
     .meta({ description: "Key in the Secret.", examples: ["token"] }),
 });
 
-const packageName = z.string().regex(/^[a-z0-9]+([.-][a-z0-9]+)*$/, {
-  error: "a package name consists of lower-case letters, digits, dots and dashes",
-});
 export const absolutePath = z.string().regex(/^\/[^:]*[^/:]$/, { error: "a path begins with / and ends with a name" });
 
 export const image = z
-  .union(
-    [
-      z.string().min(1),
-      z.strictObject({ packages: z.array(packageName).min(1).max(20) }),
-      z.strictObject({ build: z.string().min(1) }),
-    ],
-    {
-      error:
-        'an image is a reference, "registry.example/node:1.2", or is built from a folder, {build: ./node}, or from packages, {packages: [etcd-server]}',
-    },
-  )
+  .union([z.string().min(1), assemblySchema, z.strictObject({ build: z.string().min(1) })], {
+    error:
+      'an image is a reference, "registry.example/node:1.2", or is built from a folder, {build: ./node}, from packages, {packages: [etcd-server]}, or from a Go program, {go: example.com/cmd/node@v1.2.3}',
+  })
   .meta({
     description:
-      "Member image: a reference, or an image that Orrery builds from a folder with a Dockerfile or from Debian or Ubuntu packages.",
+      "Member image: a reference, or an image that Orrery builds from a folder with a Dockerfile, or from a Go program, Debian or Ubuntu packages and local files.",
     examples: ["quay.io/coreos/etcd:v3.4.23", { build: "./node" }, { packages: ["etcd-server"] }],
   });
 
 /** The name of an image that is made here. */
 export const madeImage = (written: Exclude<z.output<typeof image>, string>): string =>
-  "build" in written ? folderImage(written.build) : packagesImage(written.packages);
+  "build" in written ? folderImage(written.build) : assembledImage(written);
 
 /** Fields with the program of a pod, beside its image. */
 export const programFields = {

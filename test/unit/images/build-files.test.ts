@@ -5,10 +5,15 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { buildFileOf, imagesIn, lastStageOf } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
 import { compilerImages, type ImageName, images, recipeOf, upstreamImage } from "../../../images/table.ts";
+import { assembledImage } from "../../../schema/assembled-image.ts";
 import { packagesImage } from "../../../schema/packages-image.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 
-const names = [...(Object.keys(images) as ImageName[]), packagesImage(["etcd-server", "curl"])];
+const names = [
+  ...(Object.keys(images) as ImageName[]),
+  packagesImage(["etcd-server", "curl"]),
+  assembledImage({ go: "example.com/node@v1.0.0" }),
+];
 
 /** What a stage copies from the build context. */
 const copied = (text: string): string[] =>

@@ -46,7 +46,7 @@ test.each(systemNames())(
         const mistaken = change(written, path, value);
         for (const problem of complaints(mistaken)) {
           const { rule, fix = "" } = problem;
-          if (problem.path === "network.files.a") continue; // a wrong key: following advice changes values only
+          if (problem.path.endsWith(".files.a")) continue; // a wrong key: following advice changes values only
           const said = `${path}: ${JSON.stringify(value)}: ${problem.path}: ${rule} ${fix}`;
           if (/expected .*received|invalid|too (small|big)|undefined|\[object/i.test(rule + fix)) unhelpful.add(said);
           const isStillWrong = (after: Written) => complaints(after).some((other) => other.path === problem.path);

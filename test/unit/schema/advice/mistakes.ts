@@ -71,6 +71,9 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { "network.image": { packages: ["No Package"] } }],
   ["ceramic", { "network.groups": [{ ipfs: { kind: "rust" } }], "workload.operations": { ipfs_put: 1 } }],
   ["custom", { "network.image": 7 }],
+  ["custom", { "network.image": { go: "example.com/node@latest" } }],
+  ["custom", { "network.image": { pull: "example/node:1" } }],
+  ["custom", { "network.image": { files: { node: "./node" } } }, { "network.image": { files: { "/node": "./node" } } }],
   ...[
     "",
     "//4A",

@@ -1,0 +1,66 @@
+import { cp, lstat, mkdir, readdir, realpath, stat, symlink } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { type Assembly, goProgramName } from "../schema/assembled-image.ts";
+import { messageOf, refusal } from "../schema/errors.ts";
+import { run } from "../toolchain/exec.ts";
+import { ifMissing } from "../toolchain/files.ts";
+import { unpackPackages } from "../toolchain/packages.ts";
+import type { ImageWork } from "./archive.ts";
+import { hashFiles } from "./folder.ts";
+
+/** The script that builds a Go program, relative to the project. */
+export const goInstallScript = "images/go-install.sh";
+
+/** The recipe of an image that an experiment describes with `go`, `packages` and `files`. */
+export function assembledRecipe({ go, packages, files = {} }: Assembly) {
+  const root = "root-of-image";
+  const local = Object.entries(files).map(([path, from], index) => ({ path, from, to: `local/${index}` }));
+  const compile = `COPY ${goInstallScript} /\nRUN sh /go-install.sh ${go} /${root}/usr/local/bin`;
+  return {
+    description: "programs and files that an experiment names",
+    buildFile: "assembled.Containerfile",
+    entrypoint: go === undefined ? [] : [`/usr/local/bin/${goProgramName(go)}`],
+    values: {
+      BUILDER: `\${${go === undefined ? "NODE" : "GO"}}`,
+      COMPILE: go === undefined ? "" : compile,
+      // The members' user owns the files, so that it can use those that only their owner may read.
+      FILES: local.map(({ path, to }) => `COPY --chown=65532:65532 ${to} ${path}`).join("\n"),
+    },
+    parts: [
+      ...local.map(({ from, to }) => ({ kind: "local", from, to }) as const),
+      ...(packages === undefined ? [] : [{ kind: "distribution", packages, complete: true, to: root } as const]),
+      { kind: "busybox", to: root } as const,
+      ...(go === undefined ? [] : [{ kind: "go", program: go, to: `${root}/usr/local/bin` } as const]),
+    ],
+  };
+}
+
+/** Adds busybox and its commands to the root of an image, and /bin/sh unless a package provides it. */
+export async function placeBusybox(root: string, { home, signal }: ImageWork): Promise<void> {
+  const busybox = join(await unpackPackages(home, ["busybox-static"], { signal }), "bin/busybox");
+  await cp(busybox, join(root, "busybox/busybox"));
+  for (const command of (await run(busybox, ["--list"], { signal })).trim().split("\n")) {
+    if (command !== "busybox") await symlink("busybox", join(root, "busybox", command));
+  }
+  await mkdir(join(root, "bin"), { recursive: true });
+  const shell = join(root, "bin/sh");
+  if ((await ifMissing(lstat(shell), undefined)) === undefined) await symlink("/busybox/busybox", shell);
+}
+
+/**
+ * SHA-256 over the modes and contents of a user's file or folder.
+ *
+ * @throws InputError when it cannot be read
+ */
+export async function hashLocal(source: string): Promise<string> {
+  try {
+    const path = await realpath(source);
+    const info = await stat(path);
+    if (info.isDirectory()) return await hashFiles(path, await readdir(path, { recursive: true }));
+    if (!info.isFile()) throw new Error("it is neither a regular file nor a folder");
+    return await hashFiles(dirname(path), [basename(path)]);
+  } catch (error) {
+    const fix = "Paths are relative to the experiment's folder. If a build produces the file, run that build first.";
+    throw refusal("network.image.files", `${source} cannot be added to the image: ${messageOf(error)}.`, fix);
+  }
+}

@@ -1,0 +1,83 @@
+import { createHash } from "node:crypto";
+import { basename, resolve } from "node:path";
+import { z } from "zod";
+import { placeOf, wordOf } from "./folder-image.ts";
+import { type PackagesImage, packagesImage } from "./packages-image.ts";
+
+const packageName = z.string().regex(/^[a-z0-9]+([.-][a-z0-9]+)*$/, {
+  error: "a package name consists of lower-case letters, digits, dots and dashes",
+});
+const goProgram = z
+  .string()
+  .max(300)
+  .regex(/^[a-z0-9][a-z0-9.-]*(\/[\w~-]+(\.[\w~-]+)*)*@(v\d+\.\d+\.\d+(-[\w.-]+)?(\+incompatible)?|[0-9a-f]{12,40})$/, {
+    error: "a Go program is a package path with an exact version or commit, such as example.com/cmd/node@v1.2.3",
+  });
+const imagePath = z.string().regex(/^(\/(?!\.\.?(\/|$))[\w.+@-]+)+$/, {
+  error: "a path in an image is absolute, and its names consist of letters, digits and . _ + @ -",
+});
+
+/** An image that Orrery assembles from a Go program, distribution packages and local files. */
+export const assemblySchema = z
+  .strictObject({
+    pull: z
+      .string()
+      .min(1)
+      .optional()
+      .meta({
+        description: "Published image to use. The other fields describe its substitute for when no registry answers.",
+        examples: ["cometbft/cometbft:v0.38.21"],
+      }),
+    go: goProgram.optional().meta({
+      description: "Go program to build, as `go install` does, into /usr/local/bin.",
+      examples: ["github.com/cometbft/cometbft/cmd/cometbft@v0.38.21"],
+    }),
+    packages: z
+      .array(packageName)
+      .min(1)
+      .max(20)
+      .optional()
+      .meta({ description: "Debian or Ubuntu packages, with their dependencies.", examples: [["etcd-server"]] }),
+    files: z
+      .record(imagePath, z.string().min(1))
+      .optional()
+      .meta({
+        description: "Local files or folders by their path in the image; sources are relative to the experiment.",
+        examples: [{ "/usr/local/bin/node": "./build/node" }],
+      }),
+  })
+  .refine(({ go, packages, files = {} }) => (go ?? packages ?? Object.keys(files)[0]) !== undefined, {
+    error: "an image that is not a plain reference needs go, packages or files",
+    params: { value: { go: "example.com/cmd/node@v1.2.3" } },
+    abort: true,
+  });
+
+export type Assembly = z.output<typeof assemblySchema>;
+
+/** Name of an assembled image: `custom__cometbft-1f3a09bc`. */
+export type AssembledImage = `custom__${string}`;
+
+/** Assemblies by the names of their images, for the experiments that this process has read. */
+const assemblies = new Map<string, Assembly>();
+
+/** The name of an assembly's image, which is the same in every checkout of a repository. */
+export function assembledImage({ pull, go, packages, files = {} }: Assembly): AssembledImage | PackagesImage {
+  const sources = Object.keys(files)
+    .sort()
+    .map((path) => [path, resolve(files[path] ?? "")] as const);
+  if (packages !== undefined && (pull ?? go ?? sources[0]) === undefined) return packagesImage(packages);
+  const identity = [pull, go, packages?.toSorted(), sources.map(([path, from]) => [path, placeOf(from)])];
+  const word = wordOf(go === undefined ? (sources[0]?.[0] ?? packages?.[0] ?? "") : goProgramName(go));
+  const name =
+    `custom__${word}-${createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 8)}` as const;
+  assemblies.set(name, { pull, go, packages, files: Object.fromEntries(sources) });
+  return name;
+}
+
+export const isAssembledImage = (name: string): name is AssembledImage => name.startsWith("custom__");
+
+/** The content of an image; undefined if this process has read no experiment that describes it. */
+export const assemblyOf = (name: string): Assembly | undefined => assemblies.get(name);
+
+/** The name that `go install` gives a program: the last element of its path that is not a major version. */
+export const goProgramName = (program: string): string => basename(program.replace(/(\/v([2-9]|[1-9]\d+))?@.*/, ""));

@@ -1,0 +1,67 @@
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { goInstallScript } from "../../images/assembled.ts";
+import { run } from "../../toolchain/exec.ts";
+import { runGoInstall } from "../../toolchain/go-build.ts";
+import { OrreryHome } from "../../toolchain/home.ts";
+
+let folder: string;
+
+/** Publishes version 1.0.0 of a module in the folder that serves as the module proxy. */
+async function publish(name: string, directives: string, files: Readonly<Record<string, string>>): Promise<void> {
+  const [cwd, versions] = [join(folder, name), join(folder, "proxy/example.com", name, "@v")];
+  const mod = `module example.com/${name === "fork" ? "patched" : name}\ngo 1.21\n${directives}\n`;
+  const listed = {
+    [`${versions}/list`]: "v1.0.0",
+    [`${versions}/v1.0.0.mod`]: mod,
+    [`${versions}/v1.0.0.info`]: '{"Version":"v1.0.0"}',
+  };
+  for (const [path, text] of Object.entries({ ...files, "go.mod": mod, ...listed })) {
+    await mkdir(dirname(resolve(cwd, path)), { recursive: true });
+    await writeFile(resolve(cwd, path), text);
+  }
+  const archive = `--prefix=example.com/${name}@v1.0.0/ -o ${versions}/v1.0.0.zip $(git write-tree)`;
+  await run("sh", ["-c", `git init -q && git add . && git archive ${archive}`], { cwd });
+}
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "orrery-go-"));
+  vi.stubEnv("GOPROXY", `file://${folder}/proxy`).stubEnv("GONOSUMDB", "example.com");
+  vi.stubEnv("GOMODCACHE", join(folder, "modules"));
+  await publish("sibling", "", { "a.go": 'package sibling\nconst Name = "sibling"' });
+  await publish("patched", "", { "a.go": 'package patched\nconst Name = "original"' });
+  await publish("fork", "", { "a.go": 'package patched\nconst Name = "fork"' });
+  const requires = "require (\n\texample.com/sibling v1.0.0\n\texample.com/patched v1.0.0\n)";
+  const replaces =
+    "replace (\n\texample.com/sibling => ../sibling\n\texample.com/patched => example.com/fork v1.0.0\n)";
+  const source = `package main
+import ("os"; "example.com/sibling"; "example.com/patched")
+func main() { os.Stdout.WriteString(sibling.Name + " " + patched.Name) }`;
+  await publish("plain", requires, { "cmd/node/main.go": source });
+  await publish("replacing", `${requires}\n${replaces}`, { "cmd/node/main.go": source });
+});
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await rm(folder, { recursive: true, force: true });
+});
+
+async function install(program: string): Promise<string> {
+  const [home, bin] = [OrreryHome.fromEnvironment(), await mkdtemp(join(folder, "bin-"))];
+  await home.prepare();
+  await runGoInstall(resolve(goInstallScript), program, bin, { home });
+  return await run(join(bin, "node"), []);
+}
+
+test("a program is built from the module proxy", async () => {
+  expect(await install("example.com/plain/cmd/node@v1.0.0")).toBe("sibling original");
+});
+
+test("replacements by modules apply, and replacements by folders outside the module are dropped", async () => {
+  expect(await install("example.com/replacing/cmd/node@v1.0.0")).toBe("sibling fork");
+});
+
+test("a version that does not exist is an error with Go's message", async () => {
+  await expect(install("example.com/plain/cmd/node@v2.0.1")).rejects.toThrow(/node@v2.0.1 cannot be built.*go: /s);
+});

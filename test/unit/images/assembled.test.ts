@@ -1,0 +1,127 @@
+import { once } from "node:events";
+import { chmod, mkdir, mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { imagesOf } from "../../../components/images.ts";
+import { contentTag } from "../../../images/archives.ts";
+import { buildFileOf, imagesIn } from "../../../images/build-file.ts";
+import { writeContext } from "../../../images/contexts.ts";
+import { compilerImages, type ImageName } from "../../../images/table.ts";
+import { assembledImage, goProgramName } from "../../../schema/assembled-image.ts";
+import { loadExperiment } from "../../../schema/load.ts";
+import { findImages, planImages } from "../../../targets/images.ts";
+import { OrreryHome } from "../../../toolchain/home.ts";
+import { silentProgress } from "../../../toolchain/progress.ts";
+
+const go = "example.com/chain/cmd/node@v1.2.3";
+const settings = { images: {}, options: {} };
+
+async function scratch(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), "orrery-assembled-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  return folder;
+}
+
+/** Loads an experiment from a folder, and returns the name of its members' image. */
+async function imageOf(folder: string, image: object): Promise<ImageName> {
+  const network = { system: "custom", image, ports: { http: 8080 }, operations: { get: { get: "/" } } };
+  const workload = { operations: { get: 1 }, arrival: { rate: "1/s" }, phases: { measure: "5s" } };
+  const file = join(folder, "mine.yaml");
+  await writeFile(file, JSON.stringify({ schema: "orrery/v1", name: "mine", network, workload }));
+  return imagesOf((await loadExperiment(file)).experiment, false)[0] as ImageName;
+}
+
+test.each(["@latest", "", "@main", "@v1", "@v1.2", "/...@v1.2.3", "@v1.2.3; id"])(
+  "the Go program example.com/node%s is refused",
+  async (end) => {
+    await expect(imageOf(await scratch(), { go: `example.com/node${end}` })).rejects.toThrow(/exact version or commit/);
+  },
+);
+
+test.each([
+  ["example.com/cmd/geth@v1.13.15", "geth"],
+  ["go.etcd.io/etcd/server/v3@v3.5.17", "server"],
+  ["example.com/node/v12@0123456789ab", "node"],
+])("%s installs the program %s", (program, name) => expect(goProgramName(program)).toBe(name));
+
+test("packages alone keep their image, and each other description has an image of its own", () => {
+  const packages = ["curl"];
+  expect(assembledImage({ packages })).toBe("packages__curl");
+  const others = [{ go }, { go: `${go}1` }, { go, packages }, { go, pull: "a" }, { packages, pull: "a" }];
+  const files = [{ "/a": "one" }, { "/a": "two" }, { "/b/a": "one" }].map((files) => ({ packages, files }));
+  expect(new Set([...others, ...files].map(assembledImage)).size).toBe(8);
+});
+
+test("local files are relative to the experiment, keep their modes, and determine the tag", async () => {
+  const folder = await scratch();
+  const name = await imageOf(folder, { packages: ["curl"], files: { "/bin/node": "./node", "/etc/node": "conf" } });
+  await expect(contentTag(name)).rejects.toThrow(`${join(folder, "node")} cannot be added to the image`);
+
+  await mkdir(join(folder, "conf"));
+  const tags = new Set<string>();
+  const changes = [
+    () => writeFile(join(folder, "node"), "one"),
+    () => writeFile(join(folder, "node"), "two"),
+    () => chmod(join(folder, "node"), 0o750),
+    () => writeFile(join(folder, "conf/notes.md"), "three"),
+  ];
+  for (const change of changes) {
+    await change();
+    tags.add(await contentTag(name));
+  }
+  await writeFile(join(folder, "unrelated"), "");
+  expect(tags.add(await contentTag(name)).size).toBe(changes.length);
+
+  const context = await scratch();
+  await writeContext(name, context, { home: new OrreryHome({ root: folder }) });
+  expect(await readFile(join(context, "Containerfile"), "utf8")).toMatch(
+    /local\/0 \/bin\/node\n.*local\/1 \/etc\/node/,
+  );
+  expect((await stat(join(context, "local/0"))).mode & 0o777).toBe(0o750);
+  expect(await readFile(join(context, "local/1/notes.md"), "utf8")).toBe("three");
+});
+
+test("Docker compiles the Go program, also where it substitutes a published image", async () => {
+  const [name, context] = [assembledImage({ go, pull: "example/node:1" }), await scratch()];
+  const text = await buildFileOf(name);
+  expect(imagesIn(text)).toEqual([compilerImages.GO]);
+  expect(text).toContain(`RUN sh /go-install.sh ${go} `);
+  expect(text).toContain('ENTRYPOINT ["/usr/local/bin/node"]');
+  await writeContext(name, context, { home: new OrreryHome({ root: context }) });
+  expect(await readFile(join(context, "images/go-install.sh"), "utf8")).toContain("go install");
+});
+
+test("the published image is used where its registry answers, and the substitute from the day it was needed", async () => {
+  const registry = createServer((_, response) => response.writeHead(401).end());
+  await once(registry.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void registry.close());
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const pull = `127.0.0.1:${(registry.address() as AddressInfo).port}/node:1`;
+  const home = new OrreryHome({ root: await scratch() });
+  const name = assembledImage({ pull, go });
+  const plan = async (offline: string) => {
+    vi.stubEnv("ORRERY_OFFLINE", offline);
+    const notes: string[] = [];
+    const progress = { ...silentProgress, note: (text: string) => void notes.push(text) };
+    return { ...(await planImages(settings, [name], progress, { home })), notes };
+  };
+  const deployed = async (takesImages: boolean) =>
+    (await findImages({ takesImages }, settings, [name], home)).images(name);
+
+  expect(await plan("0")).toMatchObject({
+    pull: [{ reference: pull }],
+    notes: [expect.stringContaining(`${pull} is pulled`)],
+  });
+  expect(await deployed(true)).toBe(pull);
+  const substituted = { build: [name], pull: [], notes: [expect.stringContaining(`instead of ${pull}`)] };
+  expect(await plan("1")).toEqual(substituted);
+
+  const tag = await contentTag(name);
+  await mkdir(home.images, { recursive: true });
+  await writeFile(join(home.images, `${name}-${tag}.tar`), "");
+  expect(await plan("0")).toEqual(substituted);
+  expect([await deployed(true), await deployed(false)]).toEqual([`orrery.dev/${name}:${tag}`, pull]);
+});
