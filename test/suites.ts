@@ -74,6 +74,17 @@ export const suites = {
       "checkers/linearizability",
     ],
   },
+  /** Blockchains that are described in the experiment file, and the chain checker. */
+  chain: {
+    level: "ci",
+    include: e2e("chain"),
+    setup: ["cluster"],
+    covers: [
+      ...system("custom"),
+      ...["checkers/chain", "images/{assembled*,go-install.sh}", "cli/commands/new.ts"],
+      ...["examples/{cometbft,geth-clique}.yaml", "examples/setup", "examples/connectors/ethereum.ts"],
+    ],
+  },
   mesh: {
     level: "ci",
     include: e2e("mesh"),

@@ -1,11 +1,10 @@
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { appendFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { z } from "zod";
-import { packageOf } from "../../components/system-package.ts";
 import { InputError, refusal } from "../../schema/errors.ts";
-import { firstSystem, systemNames } from "../../schema/systems/index.ts";
+import { firstSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
 import { packageFolder } from "../pulumi/project.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
@@ -21,23 +20,30 @@ const ignored = [
   ...["local", "kind", "minikube"].map((target) => `stacks/Pulumi.*-${target}.yaml`),
 ];
 
-/** Systems with an example here; those of packages bring their own. */
-const builtIn = () => systemNames().filter((name) => packageOf(name) === undefined);
+const example = (file: string): string => readFileSync(join(sourceRoot, "examples", file), "utf8");
+
+/** Names of the examples that are experiments, not studies. Each built-in system has one with its name. */
+const exampleNames = readdirSync(join(sourceRoot, "examples"))
+  .filter((file) => file.endsWith(".yaml") && /^network:/m.test(example(file)))
+  .map((file) => file.replace(/\.yaml$/, ""))
+  .sort();
 
 /** `orrery new [system]`: a first experiment, and what a project needs around it. */
 export const command = new Command()
-  .argument("[system]", `system under test: ${builtIn().join(", ")}`, firstSystem)
+  .argument("[system]", `system under test, or example: ${exampleNames.join(", ")}`, firstSystem)
   .option("--workflow", "add a GitHub workflow that previews what a pull request changes")
   .option("--json", "print the file names as JSON")
   .action(async (system: string, options: NewOptions) => {
     const { console } = openSession(options);
-    if (!builtIn().some((name) => name === system)) {
-      const fix = `Write one of ${builtIn().join(", ")}.`;
-      throw refusal("system", `there is no system ${JSON.stringify(system)}.`, fix);
+    if (!exampleNames.includes(system)) {
+      const fix = `Write one of ${exampleNames.join(", ")}.`;
+      throw refusal("system", `there is no system or example ${JSON.stringify(system)}.`, fix);
     }
     const project = packageFolder(process.cwd());
     const [experiment, workflow] = [`${system}.yaml`, ".github/workflows/preview.yml"];
-    const files = new Map([[resolve(experiment), await firstExperiment(system)]]);
+    const included = [...example(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
+    const files = new Map([[resolve(experiment), firstExperiment(experiment)]]);
+    for (const file of included) files.set(resolve(file), example(file));
     if (options.workflow === true) {
       files.set(join(project, workflow), await readFile(join(sourceRoot, "ci/workflow.yml"), "utf8"));
     }
@@ -51,10 +57,9 @@ export const command = new Command()
     }
     const written = [...files.keys()].map((file) => relative(process.cwd(), file));
     if (await ignoreMade(join(project, ".gitignore"))) written.push(".gitignore");
-    console.result(
-      `written: ${written.join(", ")}\nrun it: ${isNew ? "npm install && " : ""}npx orrery run ${experiment}`,
-      written,
-    );
+    const packages = packagesImportedBy(included);
+    const install = isNew || packages.length > 0 ? `${["npm install", ...packages].join(" ")} && ` : "";
+    console.result(`written: ${written.join(", ")}\nrun it: ${install}npx orrery run ${experiment}`, written);
   });
 
 /** @throws InputError when one of the files is there */
@@ -67,11 +72,18 @@ function refuseToReplace(files: readonly string[]): void {
 }
 
 /** An example with the schema's path from here, by which editors complete and check it. */
-async function firstExperiment(system: string): Promise<string> {
-  const text = await readFile(join(sourceRoot, "examples", `${system}.yaml`), "utf8");
+function firstExperiment(file: string): string {
   const schema = relative(process.cwd(), join(sourceRoot, "schema/experiment.schema.json"));
-  const example = text.replace(/^# yaml-language-server:.*\n/, "");
-  return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${example}`;
+  const text = example(file).replace(/^# yaml-language-server:.*\n/, "");
+  return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
+}
+
+/** The npm packages that files of the examples import, in the versions that Orrery itself depends on. */
+function packagesImportedBy(files: readonly string[]): string[] {
+  const manifest = JSON.parse(readFileSync(join(sourceRoot, "package.json"), "utf8"));
+  return Object.entries<string>(manifest.dependencies)
+    .filter(([name]) => files.some((file) => example(file).includes(` from "${name}"`)))
+    .map(([name, version]) => `${name}@${version}`);
 }
 
 const holderSchema = z.object({ dependencies: z.object({ orrery: z.string() }) });

@@ -15,6 +15,9 @@ const baseOf = (file: string): string | undefined =>
 async function rendered(file: string, name?: string): Promise<{ readonly name: string; readonly text: string }> {
   const { experiment, warnings } = await loadExperiment(`examples/${file}`);
   expect(warnings).toEqual([]);
+  const { network } = experiment;
+  // The code of the libraries that a connector is bundled with does not belong in a golden file.
+  if (network.system === "custom" && (network.connector?.length ?? 0) > 20_000) network.connector = "// bundled";
   const named = { ...experiment, name: name ?? experiment.name };
   const graph = await sampleGraph(named, { run: "sample", target: await targetTraits("local") });
   return { name: experiment.name, text: goldenText({ experiment: named, graph: goldenGraph(graph) }) };

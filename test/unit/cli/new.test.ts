@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { loadExperiment } from "../../../schema/load.ts";
 import { execute } from "../../support/cli.ts";
 
 let cwd: string;
@@ -31,4 +32,32 @@ test("nothing is written where one of the files is there", async () => {
   expect(code).toBe(3);
   expect(stderr).toContain("preview.yml: already exists and will not be overwritten.");
   expect(await readdir(cwd)).toEqual(before);
+});
+
+test("a CometBFT network takes at most 50 lines of YAML, 15 lines of script and no connector", async () => {
+  const { stdout, stderr } = await orreryNew("cometbft");
+  expect(JSON.parse(stdout), stderr).toEqual(["cometbft.yaml", "setup/cometbft.sh", "package.json", ".gitignore"]);
+  const linesOf = async (file: string) => (await readFile(join(cwd, file), "utf8")).trimEnd().split("\n");
+  const [yaml, script] = [await linesOf("cometbft.yaml"), await linesOf("setup/cometbft.sh")];
+  expect(yaml.length).toBeLessThanOrEqual(50);
+  expect(script.length).toBeLessThanOrEqual(15);
+  // The first line has the path of the installation.
+  expect([...yaml.slice(1), ...script].filter((line) => line.length > 120)).toEqual([]);
+  const { experiment, warnings } = await loadExperiment(join(cwd, "cometbft.yaml"));
+  expect(warnings).toEqual([]);
+  expect(experiment.network).toMatchObject({ replicas: 4 });
+  expect(experiment.network).not.toHaveProperty("connector");
+});
+
+test("an example comes with its connector, and with the command that installs the connector's imports", async () => {
+  const { stdout, stderr } = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "geth-clique"], { cwd });
+  expect(stdout, stderr).toMatch(
+    /setup\/geth-clique.sh, connectors\/ethereum.ts.*\nrun it: npm install ethers@[\d.]+ && /,
+  );
+});
+
+test.each(["study-kv", "../examples/kv", "chain"])("%s is refused with the list of examples", async (name) => {
+  const { code, stderr } = await orreryNew(name);
+  expect([code, await readdir(cwd)]).toEqual([3, []]);
+  expect(stderr).toContain("cometbft, custom,");
 });
