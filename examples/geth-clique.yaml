@@ -43,5 +43,4 @@ faults:
   - { at: 15s, for: 10s, kind: partition, links: { between: [{ ordinals: [0, 2] }, { ordinals: [1, 3, 4] }] } }
 objectives:
   - { metric: lost_transactions, max: 0 }
-  - { metric: reorgs, min: 1 } # includes the short reorgs that signers cause when they seal out of turn
-  - { metric: reorg_depth, max: 4 }
+  - { metric: reorg_depth, max: 4 } # signers that seal out of turn also cause short reorgs

@@ -1,12 +1,32 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { execute } from "../support/cli.ts";
+import { execute, orrery } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { describeExtended } from "../support/extended.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
+
+/** Each member is the only validator of its own genesis, so the two chains certainly differ. */
+const forked = `schema: orrery/v1
+name: forked
+network:
+  system: custom
+  image: {go: github.com/cometbft/cometbft/cmd/cometbft@v0.38.21}
+  replicas: 2
+  setup: {command: [sh, -c, "cometbft init --home /setup/0 && cometbft init --home /setup/1"], copyTo: /data}
+  command: [cometbft, node, --home=/data, --proxy_app=kvstore, "--rpc.laddr=tcp://0.0.0.0:26657"]
+  ports: {rpc: 26657}
+  volume: {path: /data}
+  chain:
+    head: {get: /status, height: json.result.sync_info.latest_block_height}
+    block: {get: "/block?height={height}", hash: json.result.block_id.hash}
+    final: head
+  operations: {health: {get: /health}}
+workload: {operations: {health: 1}, arrival: {rate: 5/s}, phases: {warmup: 1s, measure: 5s}}
+objectives: [{metric: success_ratio, min: 0.9}]
+`;
 
 describe.skipIf(!cluster.available)("blockchains that an experiment file describes", () => {
   let folder: string;
@@ -36,11 +56,29 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
     expect(outcome.summary.objectives[0]).toMatchObject({ metric: "lost_transactions", met: true });
   });
 
+  test("a fork fails a run that meets its objectives, and the first sentence names it", async () => {
+    await writeFile(join(folder, "forked.yaml"), forked);
+    const outcome = await run(join(folder, "forked.yaml"), "forked");
+    expectVerdict(outcome, "fail");
+    const { experiment, run: id, objectives } = outcome.summary;
+    expect(objectives.filter(({ met }) => !met)).toMatchObject([{ metric: "forked_heights", implied: true }]);
+    const report = await readFile(join(folder, "results", experiment, id, "report.html"), "utf8");
+    expect(report).toMatch(/he run failed because the chain forked at (or before )?height \d+: member-0 finalized/);
+    expect(report).toContain("The final blocks of each branch");
+    const query =
+      "SELECT max(hashes)::INT AS most FROM (SELECT count(DISTINCT hash) AS hashes FROM chain_blocks GROUP BY height)";
+    const sql = await orrery(
+      ["sql", experiment, query, "--results", join(folder, "results"), "--json"],
+      cluster.environment(),
+    );
+    expect(JSON.parse(sql.stdout), sql.stderr).toEqual([{ most: 2 }]);
+  });
+
   describeExtended("geth with Clique", () => {
     test("a partition causes a reorg that changes no final block", async () => {
       const outcome = await run("examples/geth-clique.yaml", "geth-clique");
       expectVerdict(outcome, "pass");
-      expect(outcome.summary.objectives).toContainEqual(expect.objectContaining({ metric: "reorgs", met: true }));
+      expect(outcome.summary.metrics.reorg_depth).toBeGreaterThan(0);
     });
   });
 });

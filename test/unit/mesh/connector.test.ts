@@ -215,7 +215,12 @@ test("a peer that starts late is not expected to have the plan when the load beg
   await connector.measureBefore?.(never);
   mesh.gone.add(2);
   const fromMs = Date.now() + 10_000;
-  await connector.measureDuring?.({ fromMs, toMs: fromMs + 60_000, begun: Promise.resolve(), ended: Promise.resolve() });
+  await connector.measureDuring?.({
+    fromMs,
+    toMs: fromMs + 60_000,
+    begun: Promise.resolve(),
+    ended: Promise.resolve(),
+  });
   mesh.gone.delete(2);
   mesh.reports.set(2, { restarted: true });
   const started = { kind: "start", members: [{ ordinal: 2, readyAtMs: null }] } as FaultEvidence;
