@@ -23,7 +23,9 @@ type Container = k8s.types.input.core.v1.Container;
 export interface GroupPod {
   readonly securityContext: k8s.types.input.core.v1.PodSecurityContext;
   readonly volumes: k8s.types.input.core.v1.Volume[];
-  readonly container: Container & { readonly volumeMounts: k8s.types.input.core.v1.VolumeMount[] };
+  readonly container: Omit<Container, "volumeMounts"> & {
+    readonly volumeMounts: k8s.types.input.core.v1.VolumeMount[];
+  };
   readonly initContainers?: Container[];
 }
 

@@ -78,10 +78,7 @@ experiment:
     setup: {command: [sh, /setup.sh]}
     system: custom
     volume: {path: /data, storage: 1073741824}
-  objectives:
-    - {kind: count, max: 0, metric: lost_transactions}
-    - {kind: count, metric: reorgs, min: 1}
-    - {kind: count, max: 4, metric: reorg_depth}
+  objectives: [{kind: count, max: 0, metric: lost_transactions}, {kind: count, max: 4, metric: reorg_depth}]
   observe: {goose: false, grafana: false, prometheus: false, retention: 86400000, storage: 2147483648}
   schema: orrery/v1
   seed: 1

@@ -638,8 +638,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 10000
+          afterLoadMs: 85000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
+          chain: {depth: 0, operations: [transfer, contract_call, private_transfer, deploy], settleMs: 60000}
           conductorUrl: http://conductor.orrery-quorum.svc.cluster.local:8070
           endpoints:
             - attributes:
@@ -732,7 +733,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload quorum driver}, name: run-sample, namespace: orrery-quorum}
       spec:
-        activeDeadlineSeconds: 350
+        activeDeadlineSeconds: 425
         backoffLimit: 0
         completionMode: Indexed
         completions: 1
