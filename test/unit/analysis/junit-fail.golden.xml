@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="orrery kv 20260115-120000-ab12" tests="24" failures="1" errors="0" skipped="6" time="12">
-<testsuite name="kv validity" tests="22" failures="0" errors="0" skipped="6" time="12" timestamp="2026-01-15T12:00:00">
+<testsuites name="orrery kv 20260115-120000-ab12" tests="25" failures="1" errors="0" skipped="7" time="12">
+<testsuite name="kv validity" tests="23" failures="0" errors="0" skipped="7" time="12" timestamp="2026-01-15T12:00:00">
 <properties>
 <property name="run" value="20260115-120000-ab12"/>
 <property name="verdict" value="fail"/>
@@ -26,6 +26,7 @@
 <testcase name="failover-unclear: Could an outage be distinguished from noise?" classname="kv validity" time="0"><system-out>Normal latency is low enough to detect outages longer than 100 ms.</system-out></testcase>
 <testcase name="warm-up: Was the network warmed up and steady when the measure phase started?" classname="kv validity" time="0"><system-out>200 operations were answered in 2 s of warm-up; latency was steady from the start of the 4 s examined.</system-out></testcase>
 <testcase name="noise-floor: Do the objectives leave a margin for random variation?" classname="kv validity" time="0"><system-out>Random variation (95 %): put.latency.p50 ±0.38 ms, put.latency.p90 ±1.14 ms, get.latency.p50 ±0.12 ms, get.latency.p90 ±0.23 ms, get.latency.p95 ±0.44 ms. On idle drivers, the p99 timer delay was 1.8 ms.</system-out></testcase>
+<testcase name="chain: Were enough blocks and transactions read to judge the chain?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>
 <testcase name="durability-unread: Were enough acknowledged writes read back to detect a loss?" classname="kv validity" time="0"><system-out>Of 322 acknowledged writes, 322 were read back; enough to detect a loss of 0.4 % or more.</system-out></testcase>
 <testcase name="history-unchecked: Could the history of every key be checked for linearizability?" classname="kv validity" time="0"><system-out>878 operations on 878 keys were checked.</system-out></testcase>
 <testcase name="replication: Was every acknowledged write tracked to every member?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>

@@ -63,8 +63,8 @@ test("a good run passes every check", async () => {
   expect(summary.reasons).toEqual([]);
   expect(summary.warnings).toEqual([]);
   const others = summary.checks.filter(({ outcome }) => outcome !== "passed").map(({ check }) => check);
-  // Nothing is done to links, this system has no metrics of its own, and neither expressions nor lines are judged.
-  expect(others).toEqual(["chain", "links", "own-metrics", "expressions", "log-lines", "hidden-restarts"]);
+  // Nothing is done to links, this system has no metrics of its own and no blocks, and neither expressions nor lines are judged.
+  expect(others).toEqual(["links", "own-metrics", "expressions", "log-lines", "hidden-restarts", "chain"]);
 });
 
 for (const { check, fails, warns, passes } of cases) {

@@ -79,7 +79,7 @@ test("an image that does not exist ends a deployment with an error that names it
   const deployed = deploy({
     stack: { up },
     connection: { kubeconfig, context: "it" } as never,
-    loaded: { experiment: { name: "kv" } } as never,
+    loaded: { experiment: { name: "kv", network: { system: "kv" } } } as never,
     console,
     signals,
   });
