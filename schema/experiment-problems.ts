@@ -132,6 +132,10 @@ function targetProblems(experiment: Experiment, system: AnySystem, index: number
   const fault = experiment.faults[index] as Fault;
   const place = `faults[${index}]`;
   const network = membersOf(experiment, system);
+  if ("links" in fault && typeof fault.links === "object" && "alternate" in fault.links && fault.repeat === undefined) {
+    const fix = { [`${place}.repeat`]: { every: `${fault.for}ms`, times: 2 } };
+    return [{ path: `${place}.links`, rule: "the copies alternate only if the fault repeats.", fix }];
+  }
   if ("links" in fault) return linkProblems(fault.links, network, `${place}.links`);
   const own = faultTraits[fault.kind].problems?.(fault, place, { cpuLimit: system.cpuLimit(experiment.network) });
   return [...memberProblems(fault.target, network, `${place}.target`), ...(own ?? [])];

@@ -42,7 +42,7 @@ function operationsSchema({ operations, followUps }: Pick<AnySystem, "operations
 
 /** The parts of a system's definition that an experiment's schema is made of. */
 type Definition = MeasuredSystem &
-  Pick<AnySystem, "roles" | "faults"> & { readonly network: z.ZodType; readonly parameters: z.ZodType };
+  Pick<AnySystem, "roles" | "faults" | "validators"> & { readonly network: z.ZodType; readonly parameters: z.ZodType };
 
 /** The experiment schema of one system: the frame all share, with the system's own sections in it. */
 function experimentSchemaOf<D extends Definition>(definition: D, recorded = false) {
@@ -84,7 +84,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       })
       .meta({ description: "The load to send to the network." }),
     faults: z
-      .array(faultSchema(definition.roles, definition.faults))
+      .array(faultSchema(definition.roles, definition.faults, definition.validators))
       .max(256)
       .default([])
       .meta({ description: "Faults to inject during the run." }),

@@ -3,6 +3,7 @@ import type { FaultDefinition, FaultNeed, FaultTraits, MemberFaultDefinition } f
 import { timing, withTime } from "./fault-times.ts";
 import { linkFaultSchemas, linkFaults } from "./link-faults.ts";
 import { memberFaults } from "./member-faults.ts";
+import { type Validators, validatorTargets } from "./validators.ts";
 
 const count = z
   .int()
@@ -12,7 +13,7 @@ const count = z
   .meta({ description: "Number of members with this role, chosen by the experiment's seed.", unit: "members" });
 
 /** The members that a fault targets: by role, by ordinal or as a share of all members. */
-export const targetSchema = (roles: readonly [string, ...string[]]) =>
+export const targetSchema = (roles: readonly [string, ...string[]], validators?: Validators) =>
   z.union(
     [
       z.strictObject({
@@ -40,6 +41,7 @@ export const targetSchema = (roles: readonly [string, ...string[]]) =>
         .strictObject({ ordinal: z.int().min(0).max(9_999) })
         .meta({ description: "The ordinal of one member. Use `ordinals` instead.", deprecated: true })
         .transform(({ ordinal }) => ({ ordinals: [ordinal] })),
+      ...validatorTargets(validators, 1),
     ],
     { error: `a target is {role: ${roles.join(" | ")}, count: 1}, {ordinals: [0]} or {share: 1}` },
   );
@@ -114,12 +116,16 @@ function memberFault<Kind extends MemberFaultKind>(kind: Kind, target: ReturnTyp
 }
 
 /** The schema of a fault for a system with these roles and member faults. Every system supports all link faults. */
-export const faultSchema = (roles: readonly [string, ...string[]], kinds: readonly MemberFaultKind[]) => {
+export const faultSchema = (
+  roles: readonly [string, ...string[]],
+  kinds: readonly MemberFaultKind[],
+  validators?: Validators,
+) => {
   type Schema = { [Kind in MemberFaultKind]: ReturnType<typeof memberFault<Kind>> }[MemberFaultKind];
-  const target = targetSchema(roles);
+  const target = targetSchema(roles, validators);
   const schemas = kinds.map((kind) => memberFault(kind, target)) as unknown as [Schema, ...Schema[]];
   return z
-    .discriminatedUnion("kind", [...schemas, ...linkFaultSchemas(roles)], {
+    .discriminatedUnion("kind", [...schemas, ...linkFaultSchemas(roles, validators)], {
       error: ({ input }) => {
         if (typeof input !== "object" || input === null) return undefined;
         const { kind } = input as { readonly kind?: unknown };

@@ -3,13 +3,14 @@ import { type FaultDefinition, faultDuration, type ValuesOf } from "./fault-defi
 import { timing } from "./fault-times.ts";
 import { type LinkShape, linkPatterns, plainLink } from "./links.ts";
 import { bitRateSchema, durationSchema } from "./units.ts";
+import { twinLinks, type Validators, validatorTargets } from "./validators.ts";
 
 type Roles = readonly [string, ...string[]];
 
 const share = z.number().min(0.001).max(1);
 
 /** Members at one end of the links, as written. */
-const endSchema = (roles: Roles) =>
+const endSchema = (roles: Roles, validators?: Validators) =>
   z.union([
     z.strictObject({
       role: z.enum(roles).meta({ description: "Role held when the fault starts.", examples: [roles[0]] }),
@@ -28,11 +29,12 @@ const endSchema = (roles: Roles) =>
       share: share.meta({ description: "Share of all members, drawn by the experiment's seed.", examples: [0.3] }),
     }),
     z.literal("others").meta({ description: "All members that are not at the other end." }),
+    ...validatorTargets(validators),
   ]);
 
 /** The links that a fault affects, as written. */
-const linksSchema = (roles: Roles) => {
-  const end = endSchema(roles);
+const linksSchema = (roles: Roles, validators?: Validators) => {
+  const end = endSchema(roles, validators);
   return z
     .union(
       [
@@ -46,6 +48,7 @@ const linksSchema = (roles: Roles) => {
           from: end.meta({ description: "Senders. The reverse direction is not affected." }),
           to: end.meta({ description: "Receivers." }),
         }),
+        ...twinLinks(validators),
       ],
       {
         error: `links are ${linkPatterns.join(", ")}, {isolate: …}, {between: […, …]} or {from: …, to: …}, where an end is {role: ${roles.join(" | ")}}, {ordinals: [0, 2]}, {share: 0.3} or others`,
@@ -140,9 +143,9 @@ function linkFault<Kind extends LinkFaultKind>(kind: Kind, links: ReturnType<typ
 }
 
 /** The schemas of all link faults, for a system with these roles. */
-export function linkFaultSchemas(roles: Roles) {
+export function linkFaultSchemas(roles: Roles, validators?: Validators) {
   type Schema = { [Kind in LinkFaultKind]: ReturnType<typeof linkFault<Kind>> }[LinkFaultKind];
-  const links = linksSchema(roles);
+  const links = linksSchema(roles, validators);
   return linkFaultKinds.map((kind) => linkFault(kind, links)) as unknown as [Schema, ...Schema[]];
 }
 

@@ -17,6 +17,10 @@ export const endpointSchema = z.strictObject({
   pod: z.string(),
   /** Base URL, e.g. `http://kv-0.kv.kv-local.svc.cluster.local:8080`. */
   url: z.url(),
+  /** The ordinal of the other pod with the same signing key, for a twin and for the member that it duplicates. */
+  twin: z.int().min(0).optional(),
+  /** The voting weight in a network with twins; 0 for the additional pods. */
+  weight: z.number().min(0).optional(),
   /** Further public facts of the member: URLs of other interfaces, its public identity. */
   attributes: z.record(z.string(), z.string()).optional(),
 });
@@ -223,6 +227,10 @@ export type PlannedLinkFault = z.output<typeof plannedLinkFault>;
 export type PlannedChange = z.output<typeof plannedChange>;
 export type PlannedUpgrade = z.output<typeof plannedUpgrade>;
 export type PlannedRequest = z.output<typeof plannedRequest>;
+
+/** Returns the pods of both copies of each twin. */
+export const twinPods = ({ endpoints }: Pick<RunSpec, "endpoints">): string[] =>
+  endpoints.flatMap(({ pod, twin }) => (twin === undefined ? [] : pod));
 
 /** Longest a connector may compare itself with a raw sender before it joins, ms; see `barrierLimitMs` in time-limits.ts. */
 export const referenceLimitMs = 140_000;

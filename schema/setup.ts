@@ -13,11 +13,18 @@ export const setupSecrets = Array.from({ length: 8 }, (_, index) => `setup-${ind
 /** Limits of the result in bytes: of all its files, and of one Secret's part of the compressed archive. */
 export const setupLimits = { files: 32_000_000, part: 1_000_000 } as const;
 
+/** The members that the last pods duplicate, and the paths that a twin gets from its member. */
+export interface Twins {
+  readonly of: readonly number[];
+  readonly share?: readonly string[] | undefined;
+}
+
 /** Settings of the container that stores the result. `inputs` is the value that the record will have. */
 export interface StoreStep {
   readonly namespace: string;
   readonly members: number;
   readonly inputs: string;
+  readonly twins?: Twins | undefined;
 }
 
 /** Settings of the init container that prepares a pod and waits for the others. */

@@ -1,7 +1,7 @@
 import { faultTraits } from "../../schema/faults.ts";
 import type { PodRecord } from "../../schema/member-pods.ts";
 import type { ConductorResult, Environment } from "../../schema/results.ts";
-import type { FaultEvidence } from "../../schema/run.ts";
+import { type FaultEvidence, twinPods } from "../../schema/run.ts";
 import type { ObjectiveResult, PodChange } from "../../schema/summary.ts";
 import type { MeasuredRun, Protocol } from "../measured-run.ts";
 import { plural } from "../report/format.ts";
@@ -39,9 +39,13 @@ export function podChanges({ spec, conductor }: Protocol): PodChange[] {
   return [...missing, ...changes].sort((one, other) => one.atMs - other.atMs);
 }
 
+/** Returns the unexpected exits of all pods except twins, which are not judged. */
+export const unexpectedExits = (run: Protocol): PodChange[] =>
+  podChanges(run).filter(({ by, pod }) => by === "itself" && !twinPods(run.spec).includes(pod));
+
 /** A missed objective where a member ended by itself and no objective says how often it may. */
 export function unwantedRestarts(run: Pick<MeasuredRun, "spec" | "conductor" | "objectives">): ObjectiveResult[] {
-  const [first, ...others] = podChanges(run).filter(({ by }) => by === "itself");
+  const [first, ...others] = unexpectedExits(run);
   if (first === undefined || run.objectives.some(({ metric }) => metric === "restarts")) return [];
   const more = others.length === 0 ? "" : `, and ${plural(others.length, "other exit")}`;
   const reason = `${first.pod}: ${first.what}${more}; to allow that, add an objective on restarts`;

@@ -7,7 +7,7 @@ import { expressionMetrics } from "./expressions.ts";
 import { percentilesMs } from "./histogram.ts";
 import type { OperationTotals } from "./merge.ts";
 import { ownMetrics } from "./own.ts";
-import { podChanges } from "./pod-changes.ts";
+import { unexpectedExits } from "./pod-changes.ts";
 import { stageMetrics } from "./stages.ts";
 
 /** Metrics by name, in the unit of their kind (ms, 1/s, ratio, count); one without a value is absent. */
@@ -33,9 +33,7 @@ interface RunMetric {
 const runMetrics: Readonly<Record<string, RunMetric>> = {
   restarts: {
     value: (run) =>
-      run.conductor.members === undefined
-        ? "the members were not watched"
-        : podChanges(run).filter(({ by }) => by === "itself").length,
+      run.conductor.members === undefined ? "the members were not watched" : unexpectedExits(run).length,
   },
   failover: {
     value: ({ failovers }) => {

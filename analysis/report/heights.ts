@@ -27,7 +27,10 @@ export function heightsChart(
   ];
   const lines: Line[] =
     endpoints.length <= mostLines
-      ? endpoints.map(({ pod }, place) => [pod, (heights) => heights[place] ?? null])
+      ? endpoints.map(({ pod, twin }, place) => [
+          twin === undefined ? pod : `${pod} (twin)`,
+          (heights) => heights[place] ?? null,
+        ])
       : [
           overAll("highest", (all) => Math.max(...all)),
           overAll("median", median),

@@ -75,6 +75,7 @@ export async function matchingLines(
   folder: string,
   patterns: readonly string[],
   limits = defaultLimits,
+  ignoredPods: readonly string[] = [],
 ): Promise<MatchingLines[]> {
   const counters = patterns.map((log) => ({
     log,
@@ -88,7 +89,8 @@ export async function matchingLines(
       if (own.count === 0) for (const { counter } of others) counter.add(lines);
     }
   };
-  for await (const line of readLogLines(folder)) if (batch.push(line) === batchLines) count(batch.splice(0));
+  for await (const line of readLogLines(folder))
+    if (!ignoredPods.includes(line.pod) && batch.push(line) === batchLines) count(batch.splice(0));
   count(batch);
   return counters.map(({ log, own, others }) => ({
     log,

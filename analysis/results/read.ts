@@ -19,7 +19,7 @@ import {
   workerResultSchema,
   workerResultVersion,
 } from "../../schema/results.ts";
-import { type RunSpec, runSpecSchema, runSpecVersion } from "../../schema/run.ts";
+import { type RunSpec, runSpecSchema, runSpecVersion, twinPods } from "../../schema/run.ts";
 import type { Reason } from "../../schema/summary.ts";
 import { reasons } from "../checks/reasons.ts";
 import { addEncoded, emptyHistogram } from "../metrics/histogram.ts";
@@ -172,7 +172,9 @@ export async function readRun(folder: string): Promise<RunData> {
   );
 
   const patterns = experiment?.objectives.flatMap(({ log }) => log ?? []) ?? [];
-  const readLogs = () => readPart(folder, logFile, () => matchingLines(folder, [crashReport, ...patterns]));
+  const twins = spec === null ? [] : twinPods(spec);
+  const readLogs = () =>
+    readPart(folder, logFile, () => matchingLines(folder, [crashReport, ...patterns], undefined, twins));
   const [crashes, ...logged] =
     conductor?.logs === undefined
       ? []

@@ -3,6 +3,7 @@ import { formatCount, formatMs, formatTenths, plural } from "../../analysis/repo
 import { splitMetric } from "../../schema/metric-names.ts";
 import type { TextTable } from "../../schema/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import { honestMembers } from "../../schema/validators.ts";
 import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import { FinalBlocks } from "./agreement.ts";
 import { judgeCatchUp, type MemberProgress, type Network, progressOf, releasesOf } from "./catch-up.ts";
@@ -11,6 +12,7 @@ import type { Observed } from "./read.ts";
 import { type ChainRun, type Findings, fixes, listOf, noFindings, podOf, timeOf } from "./run.ts";
 import { chainSection } from "./section.ts";
 import { Transactions } from "./transactions.ts";
+import { byzantineShare, judgeTwins } from "./twins.ts";
 
 /** The share of the run's final heights that must have been compared. */
 const leastCompared = 0.9;
@@ -24,7 +26,12 @@ type Run = Pick<
 /** Judges the agreement of the members, their progress, and the transactions. */
 export function judge({ experiment, observations, ...rest }: Run, settings: ChainRun["settings"]): BuiltInJudgement {
   const workers = observations.filter((one) => one !== null);
-  const run: ChainRun = { ...rest, settings, workers, all: workers[0] as Observed };
+  const { endpoints } = rest.spec;
+  const [spec, twins] = [
+    { ...rest.spec, endpoints: honestMembers(endpoints) },
+    endpoints.filter(({ twin }) => twin !== undefined),
+  ];
+  const run: ChainRun = { ...rest, spec, settings, workers, all: workers[0] as Observed };
   const found = noFindings();
   const misread = whyMisread(run);
   if (misread !== undefined)
@@ -39,7 +46,12 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   );
   const blocks = new FinalBlocks(run);
   const transactions = new Transactions(run, blocks, finals);
+  const share = twins.length === 0 ? [] : [byzantineShare(endpoints)];
   blocks.judge(found);
+  found.violations.forEach((one, index) => {
+    found.violations[index] = { ...one, cause: [one.cause, ...share].join("; ") };
+  });
+  judgeTwins(run, twins, heads, blocks, found);
   judgeCatchUp(run, members, network, found);
   transactions.judge(found, Object.keys(systemOf(experiment.network).times));
   const stall = measurePace(run, network, transactions.lost > 0, found);
@@ -50,6 +62,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   const { reorg_depth: depth = 0, lost_transactions: lost, forked_heights: forked } = found.metrics;
   const text = [
     `${coverage}${forked === 0 ? ", without a fork" : ""}`,
+    ...share,
     ...stall,
     ...(depth > 0 ? [`the deepest reorg replaced ${plural(depth, "block")}`] : []),
     ...(lost === undefined || transactions.acknowledged === 0
@@ -65,7 +78,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
       if (metric.endsWith("_transactions") && transactions.acknowledged === 0) return "no transaction was acknowledged";
       return Number.isFinite(found.metrics[metric]) ? undefined : whyNoValue(metric, found);
     },
-    section: (summary) => chainSection(run, members, { ...found, text, tables }, summary),
+    section: (summary) => chainSection(run, endpoints, { ...found, text, tables }, summary),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { RunSpec } from "../../schema/run.ts";
+import { honestMembers } from "../../schema/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { BlockReader } from "../../workloads/core/connector.ts";
 import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
@@ -36,32 +37,43 @@ export function record(
   };
   const [pollsEnded, readsEnded] = [new AbortController(), new AbortController()];
   const context = { reader, clock, depth, log, take, signal: AbortSignal.any([over, readsEnded.signal]) };
-  const count = spec.endpoints.length;
-  const members = spec.endpoints
+  const honest = honestMembers(spec.endpoints);
+  const count = honest.length;
+  const twinLog = { ...newChainLog(index), chain_heads: log.chain_twin_heads, chain_blocks: log.chain_twin_blocks };
+  const twins = spec.endpoints
+    .filter(({ twin }) => index === 0 && twin !== undefined)
+    .map((endpoint) => new MemberWatch(endpoint, { ...context, log: twinLog, take: (_, { hash }) => hash }));
+  const members = honest
     .filter((_, place) => index === 0 || (place + index * membersPerWorker) % count < membersPerWorker)
     .map((endpoint) => new MemberWatch(endpoint, context));
+  const watched = [...members, ...twins].sort((one, other) => one.endpoint.ordinal - other.endpoint.ordinal);
   const highestFinal = (): number => Math.max(...members.map(({ final }) => final));
-  const intervalUs = pollEveryMs(count) * 1000;
+  const intervalUs = pollEveryMs(spec.endpoints.length) * 1000;
 
   let startHeight: number | null = null;
   const follow = async (member: MemberWatch, place: number): Promise<void> => {
-    let atUs = clock.nowUs() + (place * intervalUs) / members.length;
+    let atUs = clock.nowUs() + (place * intervalUs) / watched.length;
     while (!pollsEnded.signal.aborted && !over.aborted) {
       await sleepUntil(clock, atUs);
       atUs = clock.nowUs() + intervalUs;
       await member.poll();
-      if (startHeight !== null || members.some(({ state }) => state === undefined) || member.head < 0) continue;
+      if (
+        startHeight !== null ||
+        members.some(({ state }) => state === undefined) ||
+        members.every(({ head }) => head < 0)
+      )
+        continue;
       startHeight = Math.max(0, highestFinal());
-      for (const one of members) one.readFrom(Math.max(1, startHeight - earlierBlocks));
+      for (const one of watched) one.readFrom(Math.max(1, startHeight - earlierBlocks));
     }
   };
-  const following = Promise.all(members.map(follow));
+  const following = Promise.all(watched.map(follow));
 
   let [waitFromUs, target] = [0, -1];
   return {
     completed: (operation) => operations.includes(operation.operation) && transactions.completed(operation),
     ...(index === 0 && {
-      progress: () => ({ heights: members.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)) }),
+      progress: () => ({ heights: watched.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)) }),
     }),
     afterLoad: async () => {
       waitFromUs = clock.nowUs();

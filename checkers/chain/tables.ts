@@ -12,8 +12,7 @@ const height = column("height", "INT64", "height of the block");
 const hash = column("hash", "STRING", "hash of the block");
 const id = column("id", "STRING", "the transaction as it appears in blocks, shortened if long; null if unknown", true);
 
-/** The raw observations of a chain, one parquet file each. */
-export const chainTables = {
+const ofMembers = {
   chain_heads: {
     description: "One row for each change of a member's height, or of whether the member answers.",
     columns: [
@@ -54,6 +53,13 @@ export const chainTables = {
     description: "One row for each time that one of these transactions appears in a block, on any branch.",
     columns: [worker, id, height, hash],
   },
+} as const;
+
+/** The raw observations of a chain, one parquet file each. Twins are not judged, so they have tables of their own. */
+export const chainTables = {
+  ...ofMembers,
+  chain_twin_heads: { ...ofMembers.chain_heads, description: "Like `chain_heads`, for both copies of each twin." },
+  chain_twin_blocks: { ...ofMembers.chain_blocks, description: "Like `chain_blocks`, for both copies of each twin." },
 } as const;
 
 export type TableName = keyof typeof chainTables;

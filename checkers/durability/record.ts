@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import type { WorkerResult } from "../../schema/results.ts";
 import { readBackLimitMs } from "../../schema/time-limits.ts";
+import { honestMembers } from "../../schema/validators.ts";
 import { seededRandom } from "../../workloads/core/random.ts";
 import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
 import { checkDurability, readerOf } from "./read-back.ts";
@@ -12,7 +13,7 @@ const stoppedLimitMs = 5_000;
 
 /** Logs the writes of one worker and reads them back. Returns undefined if the connector cannot read keys back. */
 export function record({ spec, index, connector, stop, hung }: DriverWorker): BuiltInRecorder | undefined {
-  const reader = readerOf(connector, spec.endpoints);
+  const reader = readerOf(connector, honestMembers(spec.endpoints));
   if (reader === undefined) return undefined;
   const writes = new WriteLog();
   let durability: WorkerResult["durability"] = null;

@@ -1,9 +1,12 @@
 import type { ExperimentOf } from "../../schema/experiment.ts";
 import { compileTemplate } from "../../schema/expressions.ts";
 import type { Endpoint } from "../../schema/run.ts";
+import { podCount } from "../../schema/systems/custom.ts";
 import { madeImage, type PodSection, podLanguage, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import { setupLanguage } from "../../schema/systems/custom-setup.ts";
+import { validatorsIn } from "../../schema/systems/custom-twins.ts";
 import { formatBytes } from "../../schema/units.ts";
+import { validatorFields } from "../../schema/validators.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
 import { commonVariables, setupInputs } from "./setup-plan.ts";
@@ -41,10 +44,14 @@ const setOf = (group: string): string => (group === memberGroup ? memberGroup : 
 
 /** The sections of all groups by name, that of the one that answers operations first. */
 const sectionsOf = (network: Section) =>
-  [[memberGroup, network], ...Object.entries(network.groups)] as const satisfies readonly (readonly [string, object])[];
+  [
+    [memberGroup, { ...network, replicas: podCount(network) }],
+    ...Object.entries(network.groups),
+  ] as const satisfies readonly (readonly [string, object])[];
 
-const podListsOf = ([members, ...others]: readonly Pick<GroupPlan, "group" | "pods">[]) => ({
-  members: members?.pods,
+const podListsOf = ([members, ...others]: readonly Pick<GroupPlan, "group" | "pods">[], { replicas }: Section) => ({
+  members: members?.pods.slice(0, replicas),
+  twins: members?.pods.slice(replicas),
   groups: Object.fromEntries(others.map(({ group, pods }) => [group, pods])),
 });
 
@@ -58,7 +65,7 @@ export function planGroups(network: Section, namespace: string, images: (name: s
     });
     return { group, section, set, domain, pods };
   });
-  const variables = podListsOf(places);
+  const variables = podListsOf(places, network);
   const fill = (text: string): string => compileTemplate(text, podLanguage)(variables);
   return places.map(({ section, ...place }) => {
     const image = section.image ?? network.image;
@@ -87,16 +94,31 @@ export function planSetup(network: Section, namespace: string) {
   if (network.setup === undefined) return undefined;
   const groups = planGroups(network, namespace, String); // the result does not depend on the images
   const [members] = groups as [GroupPlan];
-  const command = network.setup.command.map((text) => compileTemplate(text, setupLanguage)(podListsOf(groups)));
+  const command = network.setup.command.map((text) =>
+    compileTemplate(text, setupLanguage)(podListsOf(groups, network)),
+  );
   const env = commonVariables(members.env);
-  const inputs = JSON.stringify(setupInputs({ ...members, command, env }));
-  return { ...network.setup, command, env, inputs, members };
+  const { replicas, weights, twins } = network;
+  const inputs = JSON.stringify({
+    ...setupInputs({ ...members, replicas, command, env }),
+    ...(weights && { "network.weights": weights.join(", ") }),
+    ...(twins && { "network.twins": JSON.stringify(twins) }),
+  });
+  const hosts = members.pods.map(({ host }) => host);
+  const lists = {
+    MEMBERS: hosts.slice(0, replicas),
+    TWINS: hosts.slice(replicas),
+    WEIGHTS: validatorsIn(network).weights,
+  };
+  const given = Object.fromEntries(Object.entries(lists).map(([name, list]) => [`ORRERY_${name}`, list.join(" ")]));
+  return { ...network.setup, command, env: { ...given, ...env }, inputs, members, twins };
 }
 
 /** The members of the group that answers operations. */
-export const endpointsOf = ({ group, pods, ports }: GroupPlan): Endpoint[] =>
+export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: Section): Endpoint[] =>
   pods.map(({ name: pod, host }, ordinal) => ({
     ...{ group, ordinal, pod },
+    ...validatorFields(ordinal, validatorsIn(network)),
     url: `http://${host}:${portOf(ports, undefined)}`,
   }));
 

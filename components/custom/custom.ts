@@ -54,7 +54,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const record =
       setup &&
       createSetup(`${name}-setup`, args, setup, {
-        pod: groupPod(members, setupEnvironment(setup.env, members, secrets), `${members.set}-files`),
+        pod: groupPod(members, userVariables(setup.env, secrets), `${members.set}-files`),
         needs: files.flatMap((one) => one ?? []),
         parent: this,
       });
@@ -82,7 +82,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
     this.handle = {
       system: "custom",
       namespace: namespace.created,
-      endpoints: pulumi.output(endpointsOf(members)),
+      endpoints: pulumi.output(endpointsOf(members, experiment.network)),
       podSelector: program.selector,
       servicePorts: Object.values(members.ports),
       scrapeTargets: groups.flatMap((group) => scrapeTargetOf(program, group)),
@@ -208,11 +208,6 @@ const environmentOf = ({ env, domain }: GroupPlan, secrets: Secrets) => [
   podNameVariable(podVariables.name),
   ordinalVariable,
   ...variables({ [podVariables.host]: `$(${podVariables.name}).${domain}` }),
-  ...userVariables(env, secrets),
-];
-
-const setupEnvironment = (env: GroupPlan["env"], { pods }: GroupPlan, secrets: Secrets) => [
-  ...variables({ ORRERY_MEMBERS: pods.map(({ host }) => host).join(" ") }),
   ...userVariables(env, secrets),
 ];
 

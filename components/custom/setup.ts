@@ -59,7 +59,7 @@ const step = (name: "store" | "start", settings: StoreStep | StartStep, target: 
 export function createSetup(
   name: string,
   { experiment, namespace, target, deployed }: NetworkArgs<"custom">,
-  { command, inputs, members }: SetupPlan,
+  { command, inputs, members, twins }: SetupPlan,
   { pod, needs, parent }: { pod: GroupPod; needs: readonly pulumi.Resource[]; parent: pulumi.Resource },
 ): pulumi.Resource {
   const owner = { instance: experiment.name, name: setupName, component: setupName };
@@ -113,7 +113,7 @@ export function createSetup(
     ],
     containers: [
       containerOf({
-        ...step("store", { namespace: namespace.name, members: members.replicas, inputs }, target),
+        ...step("store", { namespace: namespace.name, members: members.replicas, inputs, twins }, target),
         // Only this container has the token, not the user's command.
         volumeMounts: readOnly({ setup: setupPath, token: "/var/run/secrets/kubernetes.io/serviceaccount" }),
       }),

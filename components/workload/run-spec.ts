@@ -42,7 +42,7 @@ export interface RunPlace {
 /** Writes the specification of one run, which drivers and conductor read. */
 export function planRun(experiment: Experiment, run: string, place: RunPlace): RunSpec {
   const { workload, actions } = experiment;
-  const faults = experiment.faults.flatMap(occurrences);
+  const faults = experiment.faults.flatMap((fault) => occurrences(fault).map(inTurn));
   const checkers = addedCheckersOf(systemOf(experiment.network)).map(({ name }) => name);
   const expressions = requiredExpressions(experiment);
   return {
@@ -180,6 +180,12 @@ function profileOf({ network: { links } }: Experiment, { endpoints }: RunPlace) 
 /** Drivers count what succeeds by operation. */
 const planEvent = (event: AwaitedEvent, writes: readonly string[]): NonNullable<PlannedFault["when"]> =>
   "writes" in event ? { operations: [...writes], succeeded: event.writes } : event;
+
+/** Resolves links that alternate between two groups of members. */
+function inTurn(fault: Experiment["faults"][number], turn: number): Experiment["faults"][number] {
+  if (!("links" in fault) || typeof fault.links !== "object" || !("alternate" in fault.links)) return fault;
+  return { ...fault, links: { isolate: turn % 2 === 0 ? fault.links.isolate : fault.links.alternate } };
+}
 
 function planFault(fault: Experiment["faults"][number], index: number, experiment: Experiment): PlannedFault {
   const { writes } = systemOf(experiment.network);

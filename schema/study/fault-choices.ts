@@ -139,6 +139,7 @@ function linksOf({ network }: Experiment, system: AnySystem): Place[] {
   const one = { role, count: 1 };
   const place = (name: string, rank: number, links: unknown): Place => ({ name, rank, members: 0, fields: { links } });
   return [
+    ...(system.validators?.twins.length ? [place("twins", -2, "twins")] : []),
     ...roles.map((own, rank) => place(own, 2 * rank, { isolate: { role: own, count: 1 } })),
     place("halves", 2, "halves"),
     place(`from ${role}`, 3, { from: one, to: "others" }),

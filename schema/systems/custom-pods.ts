@@ -10,7 +10,11 @@ import { type NeededSecret, secretPath } from "./system.ts";
 export const podVariables = { name: "ORRERY_POD", host: "ORRERY_HOST", ordinal: "ORRERY_ORDINAL" } as const;
 
 /** Variables of texts for pods: every pod as `{name, host, ordinal}`, those of `groups` by their group. */
-export const podLists = { members: "list<map<string, string>>", groups: "map<string, list<map<string, string>>>" };
+export const podLists = {
+  members: "list<map<string, string>>",
+  twins: "list<map<string, string>>",
+  groups: "map<string, list<map<string, string>>>",
+};
 
 export const podLanguage = new Language(podLists, {
   later: Object.fromEntries(Object.entries(podVariables).map(([name, variable]) => [name, `$(${variable})`])),

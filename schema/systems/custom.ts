@@ -3,6 +3,7 @@ import { usualFaults, volumeFaults } from "../faults.ts";
 import type { Finding } from "../fixes.ts";
 import { networkLinks } from "../link-profiles.ts";
 import { upgradeWith } from "../upgrades.ts";
+import { weightsSchema } from "../validators.ts";
 import { valueSizeSchema } from "../value-sizes.ts";
 import { chainRequestsIn, chainSchema } from "./custom-chain.ts";
 import { fileWarnings, sizeProblems } from "./custom-files.ts";
@@ -19,6 +20,7 @@ import {
 import { operationSchema, roleSchema } from "./custom-requests.ts";
 import { setupProblems, setupSchema } from "./custom-setup.ts";
 import { textWarnings } from "./custom-texts.ts";
+import { twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
 import { defineSystem, keyDistribution, nodeSelectorTerms } from "./system.ts";
 
 const operationName = z.string().regex(/^[a-z][a-z0-9_]{0,31}$/, {
@@ -36,6 +38,8 @@ const network = z
     image,
     replicas: replicas.default(3),
     setup: setupSchema.optional(),
+    weights: weightsSchema.optional(),
+    twins: twinsSchema.optional(),
     groups: z
       .record(groupName, z.strictObject({ ...podFields, image: image.optional(), replicas }))
       .default({})
@@ -66,6 +70,9 @@ const network = z
 
 type Section = z.output<typeof network>;
 
+/** Returns the number of members, including twins. */
+export const podCount = ({ replicas, twins }: Section): number => replicas + (twins?.of.length ?? 0);
+
 /** Any program in an image: network, operations and roles are described in the experiment file itself. */
 export const custom = defineSystem({
   system: "custom",
@@ -73,7 +80,9 @@ export const custom = defineSystem({
   roles: ["leader", "follower", "member"],
   operations: [],
   writes: [],
-  described: ({ operations, chain }) => {
+  validators: { weights: [], twins: [] },
+  described: (section) => {
+    const { operations, chain } = section;
     const names = (does: (operation: Partial<Section["operations"][string]>) => unknown): string[] =>
       Object.entries((operations ?? {}) as Section["operations"]).flatMap(([name, one]) =>
         does(one ?? {}) ? [name] : [],
@@ -83,6 +92,7 @@ export const custom = defineSystem({
     const latest = names(({ reads, mayBeStale }) => reads !== undefined && mayBeStale === undefined);
     return {
       operations: names(() => true),
+      validators: validatorsIn(section),
       writes: names(({ writes, deletes, transaction }) => writes ?? deletes ?? transaction),
       judged: {
         ...{ lost_writes: reads.length > 0 ? writes : [], linearizable: latest, replication: [] },
@@ -136,9 +146,9 @@ export const custom = defineSystem({
     depth: typeof chain?.final === "object" && "depth" in chain.final ? chain.final.depth : 0,
     settle: chain?.settle,
   }),
-  members: ({ replicas }) => replicas,
-  holders: ({ replicas, role }) =>
-    role === undefined ? { member: replicas } : { leader: 1, follower: Math.max(0, replicas - 1) },
+  members: podCount,
+  holders: (section) =>
+    section.role === undefined ? { member: podCount(section) } : { leader: 1, follower: podCount(section) - 1 },
   cpuLimit: ({ cpu }) => cpu * 2,
   secrets: (section) => secretsOf([section, ...Object.values(section.groups)]),
   images: ({ image, groups }) => [
@@ -152,6 +162,7 @@ export const custom = defineSystem({
     ...portProblems(section),
     ...callProblems(section),
     ...transactionProblems(section),
+    ...twinProblems(section),
     ...setupProblems(section, podsIn(section)),
     ...podsIn(section).flatMap(([place, { files }]) => sizeProblems(`${place}.files`, files)),
   ],

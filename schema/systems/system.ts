@@ -8,6 +8,7 @@ import type { MeasuredSystem } from "../metrics.ts";
 import type { Endpoint } from "../run.ts";
 import type { ChangingArrival } from "../schedule.ts";
 import type { Upgrade } from "../upgrades.ts";
+import type { Validators } from "../validators.ts";
 
 /** The `workload` section as a system's own checks see it; durations in ms. */
 export interface Load<Parameters = unknown> {
@@ -149,6 +150,8 @@ export interface SystemDefinition<
   readonly client?: (network: z.output<Network>) => Readonly<Record<string, unknown>>;
   /** For systems with `hasBlocks`: the number of blocks on top of a final block, and the longest wait after the load in ms. */
   readonly finality?: (network: z.output<Network>) => { readonly depth: number; readonly settle?: number | undefined };
+  /** Lets faults select members by voting weight and as twins. `described` provides the values of an experiment. */
+  readonly validators?: Validators;
   /** Kinds of faults that its members can take; those on links every system can take. */
   readonly faults: readonly MemberFaultKind[];
   /** Upgrades of its members; absent: they change the `image` of the section. */
@@ -213,7 +216,7 @@ export interface SystemDefinition<
 /** Parts of a definition that experiments can describe. */
 export type Described = Pick<
   SystemDefinition<string, z.ZodType<AnySection<string>>, z.ZodType>,
-  "operations" | "writes" | keyof CheckedSystem
+  "operations" | "writes" | "validators" | keyof CheckedSystem
 >;
 
 const noParameters = z.strictObject({}).prefault({});

@@ -8,6 +8,7 @@ import type { BuiltInJudgement, BuiltInRecording, WorkerFiles } from "../../chec
 import type { Experiment } from "../../schema/experiment.ts";
 import type { Objective } from "../../schema/objectives.ts";
 import type { FaultEvidence, RunSpec } from "../../schema/run.ts";
+import { validatorFields } from "../../schema/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import { type BlockReader, UnreadableAnswer } from "../../workloads/core/connector.ts";
 import { VirtualClock } from "../unit/workloads/support/virtual-clock.ts";
@@ -26,6 +27,8 @@ export interface View {
 /** A chain whose state is a function of time. Tests replace parts of it to plant a defect. */
 export interface SimulatedChain {
   members: number;
+  /** The members that the last members duplicate. */
+  twins?: readonly number[];
   workers: number;
   blockMs: number;
   depth: number;
@@ -132,7 +135,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1): Promise<B
       return { hash, transactions: contents.get(height) ?? [] };
     },
   };
-  const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth);
+  const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);
   const signal = new AbortController().signal;
   const work = Array.from({ length: chain.workers }, async (_, index) => {
     const recorder = record({ spec, index, clock, stop: signal, over: signal }, spec.chain, reader);
@@ -155,11 +158,15 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1): Promise<B
   return await judgeRecordings(spec, await Promise.all(work), chain);
 }
 
-export const specOf = (members: number, depth: number) =>
+export const specOf = (members: number, depth: number, twins: readonly number[] = []) =>
   ({
     timeoutMs: 5_000,
     phases: { warmupMs: 0, measureMs: loadToMs - loadFromMs, cooldownMs: 0 },
-    endpoints: Array.from({ length: members }, (_, ordinal) => ({ ordinal, pod: `member-${ordinal}` })),
+    endpoints: Array.from({ length: members }, (_, ordinal) => ({
+      ordinal,
+      pod: `member-${ordinal}`,
+      ...validatorFields(ordinal, { weights: Array(members - twins.length).fill(1), twins }),
+    })),
     chain: { depth, settleMs, operations: ["send"] },
   }) as RunSpec & { readonly chain: NonNullable<RunSpec["chain"]> };
 

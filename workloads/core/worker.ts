@@ -7,6 +7,7 @@ import { messageOf } from "../../schema/errors.ts";
 import { type Measurements, type WorkerResult, workerResultSchema, workerResultVersion } from "../../schema/results.ts";
 import type { PhaseName, Progress, RunSpec } from "../../schema/run.ts";
 import { deliveryLimitMs, joinLimitMs } from "../../schema/time-limits.ts";
+import { honestMembers } from "../../schema/validators.ts";
 import { type Clock, shiftedClock, sleepUntil, systemClock, wallLeadMs } from "./clock.ts";
 import { type ClockOffset, ConductorClient } from "./conductor-client.ts";
 import { type Connector, loadConnector } from "./connector.ts";
@@ -46,7 +47,8 @@ const clockLimitMs = 5_000;
  */
 export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise<void> {
   const { spec, worker } = task;
-  const connector = await (await loadConnector(spec.system)).connect(spec, { worker, credentials: task.credentials });
+  const loaded = { ...spec, endpoints: honestMembers(spec.endpoints) };
+  const connector = await (await loadConnector(spec.system)).connect(loaded, { worker, credentials: task.credentials });
   const secrets = [...(connector.secrets ?? []), ...(await secretsIn(task.credentials))];
   const checkers = await loadCheckers(spec, task.specFolder);
   const conductor = new ConductorClient({ url: spec.conductorUrl, run: spec.run, token: task.token, worker });

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { decode, encode } from "@ipld/dag-cbor";
-import { setupLimits, setupSecrets } from "../../schema/setup.ts";
+import { setupLimits, setupSecrets, type Twins } from "../../schema/setup.ts";
 
 /** A file if it has `content`, a symbolic link if it has `target`, and otherwise a folder. Parents precede their children. */
 interface Entry<Content = Uint8Array> {
@@ -35,7 +35,7 @@ function requireSize(bytes: number, limit: number, state: string): void {
  * @returns one part for each Secret; the last parts can be empty
  * @throws Error if the result is empty, too large, or has files that no member would receive
  */
-export function pack(root: string, members: number): Buffer[] {
+export function pack(root: string, members: number, twins?: Twins): Buffer[] {
   const folders = ["shared", ...Array.from({ length: members }, (_, ordinal) => String(ordinal))];
   const { entries, contents }: Archive = { entries: [], contents: {} };
   let bytes = 0;
@@ -66,11 +66,34 @@ export function pack(root: string, members: number): Buffer[] {
   folders.forEach(add);
   if (entries.length === folders.length) throw new Error(`setup wrote no files. ${advice}`);
 
-  const compressed = gzipSync(encode({ entries, contents }));
+  const compressed = gzipSync(
+    encode({ entries: twins ? withTwins(entries, members, twins, root) : entries, contents }),
+  );
   const archive = Buffer.concat([checksum(compressed), compressed]);
   const { part } = setupLimits;
   requireSize(archive.length, part * setupSecrets.length, "after compression");
   return setupSecrets.map((_, index) => archive.subarray(index * part, (index + 1) * part));
+}
+
+/** Replaces the shared paths in the folder of each twin with those of its member. */
+function withTwins(entries: Entry<string>[], members: number, { of, share }: Twins, root: string): Entry<string>[] {
+  const isIn = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
+  return of.reduce((all, member, index) => {
+    const twin = members - of.length + index;
+    const [from = [], to = []] = [member, twin].map((one) => share?.map((path) => `${one}/${path}`) ?? [`${one}`]);
+    const missing = from.find((path) => !all.some((entry) => isIn(entry.path, path) && entry.content !== undefined));
+    if (missing !== undefined)
+      throw new Error(`setup wrote no file at ${join(root, missing)}, which the twin of member ${member} must share.`);
+    if (share !== undefined && !all.some(({ path }) => path.startsWith(`${twin}/`)))
+      throw new Error(
+        `setup wrote nothing to ${root}/${twin}/. Create a network identity there for each host in ORRERY_TWINS, or remove twins.share.`,
+      );
+    const kept = all.filter(({ path }) => !to.some((one) => isIn(path, one)));
+    const copied = all
+      .filter(({ path }) => isIn(path, `${member}`) && from.some((one) => isIn(path, one) || isIn(one, path)))
+      .map((entry) => ({ ...entry, path: entry.path.replace(/^\d+/, `${twin}`) }));
+    return [...kept, ...copied.filter(({ path }) => kept.every((entry) => entry.path !== path))];
+  }, entries);
 }
 
 /** @throws Error if the parts are not those of one archive */

@@ -13,8 +13,8 @@ import { waitForNames } from "./names.ts";
 /** After the first start of the network, another pod may be down, so a restarting pod waits for names only this long. */
 const restartWaitMs = 3_000;
 
-async function storeResult({ namespace, members, inputs }: StoreStep): Promise<void> {
-  const parts = pack(setupPath, members);
+async function storeResult({ namespace, members, inputs, twins }: StoreStep): Promise<void> {
+  const parts = pack(setupPath, members, twins);
   const { inCluster } = await import("../conductor/api-server.ts"); // these modules would slow every start of a member
   const { Kubernetes } = await import("../conductor/kubernetes.ts");
   const { store } = await import("./store.ts");

@@ -47,6 +47,8 @@ describe("setup", () => {
     expect(command).toMatchObject({ image: "node:1", command: ["sh", "/setup.sh", "member-1"] });
     expect(command?.env).toEqual([
       { name: "ORRERY_MEMBERS", value: hosts.join(" ") },
+      { name: "ORRERY_TWINS", value: "" },
+      { name: "ORRERY_WEIGHTS", value: "1 1" },
       { name: "CHAIN", value: "one" },
       { name: "LOG", value: "info" },
     ]);

@@ -47,6 +47,39 @@ describe("the archive", () => {
     expect(fs.readFileSync(at("out/config/key"), "utf8")).toBe("one");
   });
 
+  describe("of a twin", () => {
+    const filesOfTwin = (share?: string[]) => {
+      extractOnce(unpack(pack(at("in"), members, { of: [1], share })), "10", at("out"), at("marker"));
+      const paths = fs
+        .readdirSync(at("out"), { recursive: true, encoding: "utf8" })
+        .filter((path) => path.includes("key"));
+      return Object.fromEntries(paths.map((path) => [path, fs.readFileSync(at(`out/${path}`), "utf8")]));
+    };
+    beforeEach(() => {
+      for (const name of ["config/signing_key", "config/signing_key.old", "config/node_key", "store/a/key"])
+        write(`in/1/${name}`, "member");
+    });
+
+    test("has the shared paths of its member, and otherwise its own files", () => {
+      for (const name of ["config/signing_key", "config/node_key"]) write(`in/10/${name}`, "twin");
+      expect(filesOfTwin(["config/signing_key", "store/a"])).toEqual({
+        "config/signing_key": "member",
+        "config/node_key": "twin",
+        "store/a/key": "member",
+      });
+    });
+
+    test("is a copy of its member's folder if no paths are named", () => {
+      write("in/10/other_key", "twin");
+      expect(Object.values(filesOfTwin())).toEqual(["member", "member", "member", "member"]);
+    });
+
+    test("is refused if a shared path does not exist, or if setup ignored the twin", () => {
+      expect(() => filesOfTwin(["config/signing"])).toThrow(/no file at \S+\/1\/config\/signing, which the twin/);
+      expect(() => filesOfTwin(["config/signing_key"])).toThrow(/setup wrote nothing to \S+\/10\//);
+    });
+  });
+
   test("holds 4 MB of random bytes in parts that fit into Secrets, also with a copy for every member", () => {
     const genesis = randomBytes(4_200_000);
     for (const folder of ["shared", ...Array(members).keys()]) write(`in/${folder}/genesis`, genesis);

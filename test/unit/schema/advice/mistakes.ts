@@ -63,6 +63,7 @@ const chain = (changes: object) => ({
     ...{ final: "head", ...changes },
   },
 });
+const twins = (section: object) => ({ ...chain({}), "network.setup": { command: ["keys"] }, "network.twins": section });
 const request = (fields: object) => ({ "network.operations.get": { get: "/kv/{key}", reads: "body", ...fields } });
 
 /** One for every error text of schema/; a text without one fails the test. */
@@ -123,6 +124,18 @@ export const mistakes: readonly Mistake[] = [
   ["custom", request({ transaction: "key" })],
   ["custom", { ...chain({}), objectives: [{ metric: "lost_transactions", max: 0 }] }],
   ["custom", { ...chain({}), ...request({ transaction: "key", resendAfter: "1s" }) }, request({ transaction: "key" })],
+  // schema/validators.ts, systems/custom-twins.ts
+  ["custom", { "network.weights": [1] }],
+  ["custom", twins({ of: [5] })],
+  ["custom", twins({ of: [0], share: ["/key"] }), twins({ of: [0] })],
+  ["custom", { "network.twins": { of: [0] } }],
+  ["custom", { faults: [kill({ role: "twin" })] }],
+  ["custom", { faults: [kill({ weight: "under 1/3" })] }],
+  ["custom", { faults: [{ at: "5s", for: "5s", kind: "partition", links: "twins" }] }],
+  [
+    "custom",
+    { ...twins({ of: [0] }), faults: [{ at: "5s", for: "5s", kind: "partition", links: "alternating-twins" }] },
+  ],
   // schema/experiment.ts, units.ts, issues.ts
   ["kv", { schema: "orrery/v9" }],
   ["kv", { name: "Upper" }],

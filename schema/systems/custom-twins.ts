@@ -1,0 +1,69 @@
+import { z } from "zod";
+import { type Finding, found } from "../fixes.ts";
+import { twinsOfSchema, type Validators, weightsSchema } from "../validators.ts";
+
+export const twinsSchema = z
+  .strictObject({
+    of: twinsOfSchema,
+    share: z
+      .array(
+        z
+          .string()
+          .regex(/^(?!\/)(?!(.*\/)?\.\.?(\/|$)).*[^/]$/, { error: "a shared path is relative to the member's folder" }),
+      )
+      .min(1)
+      .optional()
+      .meta({
+        description:
+          "Files or folders with the signing key, which a twin gets from its member. `setup` writes the twin's other files. Default: the member's entire folder.",
+        examples: [["config/priv_validator_key.json"]],
+      }),
+  })
+  .meta({
+    description:
+      "Runs members twice with the same signing key, which makes them Byzantine. Only the other members are judged.",
+    examples: [{ of: [0] }],
+  });
+
+const validatorsSchema = z.object({
+  replicas: z.int().min(1).max(100).catch(3),
+  weights: weightsSchema.optional().catch(undefined),
+  twins: z.object({ of: twinsOfSchema }).optional().catch(undefined),
+});
+
+/** Returns the validators of a section, which may not have been checked yet. */
+export function validatorsIn(section: object): Validators {
+  const { replicas, weights, twins } = validatorsSchema.parse(section);
+  return { weights: Array.from({ length: replicas }, (_, ordinal) => weights?.[ordinal] ?? 1), twins: twins?.of ?? [] };
+}
+
+interface Section extends z.output<typeof validatorsSchema> {
+  readonly setup?: unknown;
+  readonly chain?: unknown;
+}
+
+/** Finds weights and twins that do not fit the members, or that could have no effect. */
+export function twinProblems({ replicas, weights, twins, setup, chain }: Section): Finding[] {
+  const { of = [] } = twins ?? {};
+  const isValid = new Set(of).size === of.length && of.every((ordinal) => ordinal < replicas);
+  return found(
+    weights !== undefined &&
+      (weights.length !== replicas || weights.every((weight) => weight === 0)) && {
+        path: "network.weights",
+        rule: `it needs one weight for each of the ${replicas} members, and they cannot all be 0.`,
+        fix: { "network.weights": Array.from({ length: replicas }, () => 1) },
+      },
+    twins !== undefined &&
+      (!isValid || replicas - of.length < 2) && {
+        path: "network.twins.of",
+        rule: `it must name distinct members from 0 to ${replicas - 1}, and leave at least two honest members to compare.`,
+        fix: replicas < 3 ? { "network.replicas": 4 } : { "network.twins.of": [0] },
+      },
+    twins !== undefined &&
+      (setup === undefined || chain === undefined) && {
+        path: "network.twins",
+        rule: "twins need `setup`, which creates their keys, and `chain`, which shows that they took part.",
+        fix: [{ "network.twins": null }, "add both sections"],
+      },
+  );
+}

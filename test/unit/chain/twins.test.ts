@@ -1,0 +1,182 @@
+import { describe, expect, test } from "vitest";
+import { unexpectedExits } from "../../../analysis/metrics/pod-changes.ts";
+import { endpointsOf, type GroupPlan, planGroups, planSetup } from "../../../components/custom/custom-plan.ts";
+import { planRun } from "../../../components/workload/run-spec.ts";
+import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment.ts";
+import { plainLink } from "../../../schema/links.ts";
+import { defineExperiment } from "../../../schema/load.ts";
+import { runSpecSchema } from "../../../schema/run.ts";
+import { faultChoices } from "../../../schema/study/fault-choices.ts";
+import { podRecord } from "../../support/conductor-results.ts";
+import { judgeSimulated, plainChain, type SimulatedChain, type View } from "../../support/simulated-chain.ts";
+import { stubSection } from "../../support/stub-chain.ts";
+
+const experimentWith = (network: object, ...faults: object[]) =>
+  defineExperiment({
+    ...{ schema: "orrery/v1", name: "x", faults },
+    network: {
+      system: "custom",
+      image: "node:1",
+      replicas: 4,
+      ports: { rpc: 80 },
+      setup: { command: ["keys"] },
+      ...stubSection,
+      ...network,
+    },
+    workload: { operations: { send: 1 }, arrival: { rate: "5/s" }, phases: { measure: "60s" } },
+  } as WrittenExperiment) as ExperimentOf<"custom">;
+
+function specOf(network: object, ...faults: object[]) {
+  const experiment = experimentWith(network, ...faults);
+  const endpoints = endpointsOf(planGroups(experiment.network, "n", String)[0] as GroupPlan, experiment.network);
+  return runSpecSchema.parse(
+    planRun(experiment, "run", { namespace: "n", endpoints, podSelector: {}, conductorUrl: "http://c" }),
+  );
+}
+const partition = (links: unknown, more: object = {}) => ({ at: "5s", for: "5s", kind: "partition", links, ...more });
+const kill = (target: object) => ({ at: "5s", kind: "kill", target });
+const oneTwin = { twins: { of: [1] } };
+
+describe("the plan", () => {
+  test("gives a twin the next ordinal, and marks both copies", () => {
+    expect(
+      specOf({ ...oneTwin, weights: [2, 7, 2, 2] }).endpoints.map(({ pod, twin, weight }) => [pod, twin, weight]),
+    ).toEqual([
+      ["member-0", undefined, 2],
+      ["member-1", 4, 7],
+      ["member-2", undefined, 2],
+      ["member-3", undefined, 2],
+      ["member-4", 1, 0],
+    ]);
+  });
+
+  test("passes twins and weights to setup, and ties the stored result to them", () => {
+    const { env, inputs = "" } = planSetup(experimentWith({ ...oneTwin, weights: [2, 7, 2, 2] }).network, "n") ?? {};
+    expect(env).toMatchObject({ ORRERY_TWINS: "member-4.member.n.svc.cluster.local", ORRERY_WEIGHTS: "2 7 2 2" });
+    expect(String(env?.ORRERY_MEMBERS).split(" ")).toHaveLength(4);
+    expect(JSON.parse(inputs)).toMatchObject({ "network.twins": '{"of":[1]}', "network.weights": "2, 7, 2, 2" });
+  });
+
+  test.each([
+    [{ twins: { of: [0] } }, [0, 1, 3], [4, 2]],
+    [{ twins: { of: [0, 1] } }, [0, 1, 2], [4, 5, 3]],
+    [{ twins: { of: [0] }, weights: [1, 1, 1, 2] }, [0, 3], [4, 1, 2]],
+  ])("splits %j into %j and %j", (network, one, other) => {
+    expect(specOf(network, partition("twins")).faults).toMatchObject([
+      { links: { between: [{ ordinals: one }, { ordinals: other }] } },
+    ]);
+  });
+
+  test("isolates the copies in turn", () => {
+    const { faults } = specOf(oneTwin, partition("alternating-twins", { repeat: { every: "5s", times: 3 } }));
+    expect(faults).toMatchObject([4, 1, 4].map((ordinal) => ({ links: { isolate: { ordinals: [ordinal] } } })));
+  });
+
+  test.each([
+    [{}, { weight: "under 1/3" }, [0]],
+    [{}, { weight: "over 1/3" }, [2, 3]],
+    [{}, { weight: "over 2/3" }, [1, 2, 3]],
+    [{ replicas: 6 }, { weight: "under 1/3" }, [0]],
+    [{ replicas: 6 }, { weight: "over 1/3" }, [3, 4, 5]],
+    [{ weights: [7, 2, 2, 1] }, { weight: "under 1/3" }, [1, 3]],
+    [{ twins: { of: [0] } }, { weight: "under 1/3" }, [0, 4]],
+    [oneTwin, { role: "twin" }, [4]],
+    [oneTwin, { role: "twin", count: 2 }, [4, 1]],
+    [oneTwin, { role: "honest", count: 2 }, [0, 2]],
+  ])("in %j, the target %j is %j", (network, target, ordinals) => {
+    expect(specOf(network, kill(target)).faults).toMatchObject([{ target: { ordinals } }]);
+  });
+
+  test("a role at the end of links means all its pods", () => {
+    expect(specOf(oneTwin, partition({ isolate: { role: "twin" } })).faults).toMatchObject([
+      { links: { isolate: { ordinals: [4, 1] } } },
+    ]);
+  });
+
+  test.each<[object, object[], RegExp]>([
+    [{}, [partition("twins")], /the network has no twins/],
+    [{}, [kill({ role: "twin" })], /0 pods with the role twin/],
+    [{ replicas: 3 }, [kill({ weight: "under 1/3" })], /no member has under 1\/3/],
+    [oneTwin, [partition("alternating-twins")], /only if the fault repeats/],
+    [{ twins: { of: [4] } }, [], /distinct members from 0 to 3/],
+    [{ twins: { of: [0, 1, 2] } }, [], /two honest members/],
+    [{ ...oneTwin, setup: undefined }, [], /twins need `setup`/],
+    [{ twins: { of: [0], share: ["../0/key"] } }, [], /relative to the member's folder/],
+    [{ weights: [1, 2] }, [], /one weight for each of the 4 members/],
+  ])("refuses %j with %j", (network, faults, message) => {
+    expect(() => experimentWith(network, ...faults)).toThrow(message);
+  });
+
+  test("the search tries the partition of twins first", () => {
+    const [first] = faultChoices(experimentWith(oneTwin)).toSorted((one, other) => one.rank - other.rank);
+    expect(first?.fault).toEqual({ kind: "partition", links: "twins" });
+  });
+});
+
+test("a twin that crashes does not count as a restart", () => {
+  const ends = [{ container: "member", atMs: 5, exitCode: 2, reason: "Error" }];
+  const pods = [0, 1, 2, 3, 4].map((ordinal) => podRecord(`member-${ordinal}`, { ends, seenAtMs: 0, readyAtMs: 0 }));
+  const conductor = { members: { pods }, faults: [], startAtMs: 1 };
+  const exits = unexpectedExits({ spec: specOf(oneTwin), conductor } as never);
+  expect(exits.map(({ pod }) => pod)).toEqual(["member-0", "member-2", "member-3"]);
+});
+
+describe("the judgement", () => {
+  /** Four validators, of which the first ones have twins. A partition separates the copies from 5 s to 10 s. */
+  function judgeWith(twins: number, change: (member: number, ms: number, head: number) => Partial<View> | undefined) {
+    const links = Array.from({ length: twins }, (_, one) => ({ from: `member-${one}`, to: `member-${4 + one}` }));
+    const chain: SimulatedChain = plainChain({
+      ...{ members: 4 + twins, twins: [0, 1].slice(0, twins) },
+      faults: [{ actedAtMs: 5_000, healedAtMs: 10_000, links, shape: { ...plainLink, cut: true } }],
+      view: (member, ms) => ({ head: chain.heightAt(ms), ...change(member, ms, chain.heightAt(ms)) }),
+    });
+    return judgeSimulated(chain);
+  }
+  const other = { branch: { name: "other", from: 11 } };
+
+  test("twins may fork and get stuck after the partition has begun", async () => {
+    const { violations, unknown, text } = await judgeWith(1, (member, _, head) =>
+      member === 4 ? other : member === 0 ? { head: Math.min(head, 11) } : {},
+    );
+    expect([violations, unknown]).toEqual([[], []]);
+    expect(text).toContain(
+      "compared at 3 members, without a fork; twins have 25 % of the voting weight, less than a third",
+    );
+  });
+
+  test("a fork among honest members names the weight of the twins", async () => {
+    const { violations = [] } = await judgeWith(2, (member) => (member >= 3 ? other : {}));
+    expect(violations.map(({ cause }) => cause)).toEqual([
+      "the chain forked at height 11: member-2 finalized block main-11, but member-3 finalized block other-11; twins have 50 % of the voting weight, more than a third",
+    ]);
+  });
+
+  test.each<[string, Parameters<typeof judgeWith>[1], string]>([
+    [
+      "the twin had stalled",
+      (member) => (member === 4 ? { head: 5 } : {}),
+      "member-4 was at height 5 while the chain was at 9",
+    ],
+    [
+      "the member had stalled",
+      (member, ms) => (member === 0 && ms < 9_000 ? { head: 5 } : {}),
+      "member-0 was at height 5",
+    ],
+    [
+      "the twin has another chain",
+      (member) => (member === 4 ? { branch: { name: "own", from: 0 } } : {}),
+      "member-4 had another block",
+    ],
+    [
+      "the twin returns no block",
+      (member) => (member === 4 ? { keeps: 0 } : {}),
+      "no final block of member-4 could be compared",
+    ],
+  ])("there is no verdict if %s", async (_, change, reason) => {
+    const { violations, unknown = [] } = await judgeWith(1, change);
+    expect(violations).toEqual([]);
+    expect(unknown.map(({ text }) => text)).toEqual([
+      expect.stringContaining(`tested nothing: when the partition began, at 4 s, ${reason}`),
+    ]);
+  });
+});
