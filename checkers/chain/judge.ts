@@ -62,7 +62,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   const { reorg_depth: depth = 0, lost_transactions: lost, forked_heights: forked } = found.metrics;
   const text = [
     `${coverage}${forked === 0 ? ", without a fork" : ""}`,
-    ...share,
+    ...(forked === 0 ? share : []),
     ...stall,
     ...(depth > 0 ? [`the deepest reorg replaced ${plural(depth, "block")}`] : []),
     ...(lost === undefined || transactions.acknowledged === 0
@@ -164,7 +164,8 @@ function judgeCoverage(
   found: Findings,
 ): string {
   const start = run.all.startHeight ?? 0;
-  const needed = Math.min(2, members.length);
+  const isCaughtUp = ({ catchUpMs }: MemberProgress) => Number.isFinite(catchUpMs);
+  const needed = members.filter(isCaughtUp).length > 1 ? 2 : 1;
   const compared = blocks.heights.filter((height) => blocks.readers(height) >= needed);
   const unread = Math.max(0, target - start) - compared.filter((height) => height > start && height <= target).length;
   const problemOf = (some: readonly MemberProgress[]): string =>
@@ -174,7 +175,6 @@ function judgeCoverage(
     })[0] ?? "";
   // A hash covers all earlier blocks, so one recent block of a member is enough.
   const recent = compared.filter((height) => height >= target - (1 - leastCompared) * (target - start));
-  const isCaughtUp = ({ catchUpMs }: MemberProgress) => Number.isFinite(catchUpMs);
   const unchecked = members.filter(
     (member, place) => isCaughtUp(member) && !recent.some((height) => blocks.has(place, height)),
   );
@@ -193,7 +193,8 @@ function judgeCoverage(
       fix: "Check `chain.head`, and read the members' logs.",
     });
   const readers = members.filter((_, place) => compared.some((height) => blocks.has(place, height))).length;
-  return `${plural(compared.length, "final height")} ${compared.length === 1 ? "was" : "were"} compared at ${plural(readers, "member")}`;
+  const shared = blocks.heights.filter((height) => blocks.readers(height) >= Math.min(2, members.length)).length;
+  return `${plural(shared, "final height")} ${shared === 1 ? "was" : "were"} compared at ${plural(readers, "member")}`;
 }
 
 /** Lists all members of a small network, and the slowest ones of a large network. */

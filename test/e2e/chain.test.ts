@@ -38,11 +38,20 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
   });
 
   /** Runs an experiment under a unique name. It asks no registry, so every machine tests the image that Go builds. */
-  const run = (file: string, name: string) =>
-    runExperiment([file, "--results", join(folder, "results"), "--destroy", "--set", `name=${name}-${process.pid}`], {
-      ...cluster.environment(),
-      ORRERY_OFFLINE: "1",
-    });
+  const run = (file: string, name: string, ...settings: string[]) =>
+    runExperiment(
+      [
+        file,
+        "--results",
+        join(folder, "results"),
+        "--destroy",
+        ...[`name=${name}-${process.pid}`, ...settings].flatMap((one) => ["--set", one]),
+      ],
+      {
+        ...cluster.environment(),
+        ORRERY_OFFLINE: "1",
+      },
+    );
 
   test("the output of `orrery new cometbft` passes with a validator down and with a partition that heals", async () => {
     const written = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "cometbft"], { cwd: folder });
@@ -72,6 +81,28 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
       cluster.environment(),
     );
     expect(JSON.parse(sql.stdout), sql.stderr).toEqual([{ most: 2 }]);
+  });
+
+  describeExtended("CometBFT with twins", () => {
+    const withTwins = (of: string) =>
+      run(
+        "examples/cometbft.yaml",
+        "twins",
+        `network.twins={of: ${of}, share: [config/priv_validator_key.json]}`,
+        "faults=[{at: {blocks: 2}, for: 15s, kind: partition, links: twins}]",
+        ...["workload.phases.measure=30s", "workload.timeout=20s", "objectives=[{metric: lost_transactions, max: 0}]"],
+      );
+
+    test("one twin among four validators causes no fork", async () => {
+      expectVerdict(await withTwins("[0]"), "pass");
+    });
+
+    test("two twins fork the chain", async () => {
+      const outcome = await withTwins("[0, 1]");
+      expectVerdict(outcome, "fail");
+      const cause = expect.stringMatching(/^the chain forked at height .*, more than a third$/);
+      expect(outcome.summary.objectives).toContainEqual(expect.objectContaining({ metric: "forked_heights", cause }));
+    });
   });
 
   describeExtended("geth with Clique", () => {
