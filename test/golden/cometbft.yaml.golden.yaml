@@ -15,17 +15,18 @@ experiment:
     files:
       /setup.sh: |
         #!/bin/sh
-        # Writes the keys, the genesis and the configuration of each member to /setup/<ordinal>.
-        set -eu
-        set -- $ORRERY_MEMBERS
-        CMTHOME=/tmp/cometbft cometbft testnet --v $# --o /setup --node-dir-prefix "" $(printf -- '--hostname %s ' "$@")
-        sed -i \
-          -e 's/^timeout_propose = .*/timeout_propose = "1s"/' \
+        # Writes the keys, genesis and configuration of each member and twin to /setup/<ordinal>. It turns evidence off,
+        # because the kvstore application would take the voting weight of twins away.
+        set -eu; set -- $ORRERY_TWINS; twins=$#; set -- $ORRERY_MEMBERS
+        CMTHOME=/tmp/cometbft cometbft testnet --v $# --n $twins --o /setup --node-dir-prefix "" \
+          $(printf -- '--hostname %s ' $ORRERY_MEMBERS $ORRERY_TWINS)
+        awk 'BEGIN { split(ENVIRON["ORRERY_WEIGHTS"], weights) } /"power"/ { sub(/[0-9]+/, weights[++n]) }
+          /"max_bytes": "1048576"/ { sub(/[0-9]+/, 0) } 1' /setup/0/config/genesis.json >/tmp/genesis.json
+        for config in /setup/*/config; do cp /tmp/genesis.json $config; done
+        sed -i -e 's/^pex = .*/pex = false/' -e 's/^timeout_propose = .*/timeout_propose = "1s"/' \
           -e 's/^timeout_broadcast_tx_commit = .*/timeout_broadcast_tx_commit = "60s"/' \
           -e 's/^max_subscription_clients = .*/max_subscription_clients = 1000/' \
-          -e 's/^persistent_peers_max_dial_period = .*/persistent_peers_max_dial_period = "2s"/' \
-          -e 's/^pex = .*/pex = false/' \
-          /setup/*/config/config.toml
+          -e 's/^persistent_peers_max_dial_period = .*/persistent_peers_max_dial_period = "2s"/' /setup/*/config/config.toml
     groups: {}
     image: {go: github.com/cometbft/cometbft/cmd/cometbft@v0.38.21, pull: cometbft/cometbft:v0.38.21}
     memory: 268435456
@@ -80,17 +81,18 @@ graph:
       data:
         file-0: |
           #!/bin/sh
-          # Writes the keys, the genesis and the configuration of each member to /setup/<ordinal>.
-          set -eu
-          set -- $ORRERY_MEMBERS
-          CMTHOME=/tmp/cometbft cometbft testnet --v $# --o /setup --node-dir-prefix "" $(printf -- '--hostname %s ' "$@")
-          sed -i \
-            -e 's/^timeout_propose = .*/timeout_propose = "1s"/' \
+          # Writes the keys, genesis and configuration of each member and twin to /setup/<ordinal>. It turns evidence off,
+          # because the kvstore application would take the voting weight of twins away.
+          set -eu; set -- $ORRERY_TWINS; twins=$#; set -- $ORRERY_MEMBERS
+          CMTHOME=/tmp/cometbft cometbft testnet --v $# --n $twins --o /setup --node-dir-prefix "" \
+            $(printf -- '--hostname %s ' $ORRERY_MEMBERS $ORRERY_TWINS)
+          awk 'BEGIN { split(ENVIRON["ORRERY_WEIGHTS"], weights) } /"power"/ { sub(/[0-9]+/, weights[++n]) }
+            /"max_bytes": "1048576"/ { sub(/[0-9]+/, 0) } 1' /setup/0/config/genesis.json >/tmp/genesis.json
+          for config in /setup/*/config; do cp /tmp/genesis.json $config; done
+          sed -i -e 's/^pex = .*/pex = false/' -e 's/^timeout_propose = .*/timeout_propose = "1s"/' \
             -e 's/^timeout_broadcast_tx_commit = .*/timeout_broadcast_tx_commit = "60s"/' \
             -e 's/^max_subscription_clients = .*/max_subscription_clients = 1000/' \
-            -e 's/^persistent_peers_max_dial_period = .*/persistent_peers_max_dial_period = "2s"/' \
-            -e 's/^pex = .*/pex = false/' \
-            /setup/*/config/config.toml
+            -e 's/^persistent_peers_max_dial_period = .*/persistent_peers_max_dial_period = "2s"/' /setup/*/config/config.toml
       metadata: {labels: {orrery.dev/group: member, owner: network cometbft custom}, name: member-files, namespace: orrery-cometbft}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ServiceAccount::network-setup-account: {automountServiceAccountToken: false, metadata: {labels: {owner: setup cometbft setup}, name: setup, namespace: orrery-cometbft}}
   - orrery:custom:CustomNetwork$kubernetes:rbac.authorization.k8s.io/v1:Role::network-setup-role:
@@ -126,7 +128,7 @@ graph:
               - args:
                   - workloads/setup/main.ts
                   - store
-                  - '{"namespace":"orrery-cometbft","members":4,"inputs":"{\"network.env.CMTHOME\":\"sha256:81ce9ab86d722f21\",\"network.files./setup.sh\":\"sha256:0103e86d2c14707d\",\"network.replicas\":\"4\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\"}"}'
+                  - '{"namespace":"orrery-cometbft","members":4,"inputs":"{\"network.env.CMTHOME\":\"sha256:81ce9ab86d722f21\",\"network.files./setup.sh\":\"sha256:149dd5dcaba35bf1\",\"network.replicas\":\"4\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\"}"}'
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: orrery-store
@@ -149,6 +151,8 @@ graph:
                 env:
                   - name: ORRERY_MEMBERS
                     value: member-0.member.orrery-cometbft.svc.cluster.local member-1.member.orrery-cometbft.svc.cluster.local member-2.member.orrery-cometbft.svc.cluster.local member-3.member.orrery-cometbft.svc.cluster.local
+                  - {name: ORRERY_TWINS, value: ""}
+                  - {name: ORRERY_WEIGHTS, value: 1 1 1 1}
                   - {name: CMTHOME, value: /data}
                 image: orrery.dev/custom__cometbft-a9005b4b:0123456789ab
                 imagePullPolicy: IfNotPresent
@@ -180,7 +184,7 @@ graph:
                 projected: {sources: [{serviceAccountToken: {path: token}}, {configMap: {items: [{key: ca.crt, path: ca.crt}], name: kube-root-ca.crt}}]}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-setup-record:
       data:
-        stored-setup: '{"network.env.CMTHOME":"sha256:81ce9ab86d722f21","network.files./setup.sh":"sha256:0103e86d2c14707d","network.replicas":"4","network.setup.command":"sha256:d7fb9666d3fad0ce"}'
+        stored-setup: '{"network.env.CMTHOME":"sha256:81ce9ab86d722f21","network.files./setup.sh":"sha256:149dd5dcaba35bf1","network.replicas":"4","network.setup.command":"sha256:d7fb9666d3fad0ce"}'
       metadata: {labels: {owner: setup cometbft setup}, name: stored-setup, namespace: orrery-cometbft}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:Service::network-member-service:
       metadata:
@@ -205,7 +209,7 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: custom, orrery.dev/group: member}}
         serviceName: member
         template:
-          metadata: {annotations: {orrery.dev/configuration: 2ed4ddf0ec22}, labels: {orrery.dev/group: member, owner: network cometbft custom}}
+          metadata: {annotations: {orrery.dev/configuration: b9b81c2f8c4d}, labels: {orrery.dev/group: member, owner: network cometbft custom}}
           spec:
             automountServiceAccountToken: false
             containers:

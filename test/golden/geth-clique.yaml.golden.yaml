@@ -220,6 +220,8 @@ graph:
                 env:
                   - name: ORRERY_MEMBERS
                     value: member-0.member.orrery-geth-clique.svc.cluster.local member-1.member.orrery-geth-clique.svc.cluster.local member-2.member.orrery-geth-clique.svc.cluster.local member-3.member.orrery-geth-clique.svc.cluster.local member-4.member.orrery-geth-clique.svc.cluster.local
+                  - {name: ORRERY_TWINS, value: ""}
+                  - {name: ORRERY_WEIGHTS, value: 1 1 1 1 1}
                 image: orrery.dev/custom__geth-41c5b963:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: setup
