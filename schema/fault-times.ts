@@ -67,7 +67,8 @@ const events = [
 export const timing = {
   at: z
     .union([durationSchema({ max: "24h" }), ...events], {
-      error: 'a fault starts at a time, such as 15s, or at an event, such as {log: "snapshot", by: 20s}',
+      error:
+        'a fault starts at a time, such as 15s, or at one event, such as {height: 20}, {blocks: 5} or {log: "snapshot", by: 20s}',
     })
     .meta({
       description: "When the fault starts, counted from the start of the measure phase.",

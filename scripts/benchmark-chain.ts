@@ -50,7 +50,13 @@ async function judge(members: number, heights: number): Promise<void> {
     }
   }
   const end = { startHeight: 0, target: heights, waitFromMs: heights * 1000, endMs: heights * 1000 + 1 };
-  const observations = { ...end, isInterrupted: false, exampleTransaction: null, blockProblems: {} };
+  const observations = {
+    ...end,
+    isInterrupted: false,
+    exampleTransaction: null,
+    differentBodies: null,
+    blockProblems: {},
+  };
   let before = 0; // reading starts when the last file is written
   const write = (rows: (typeof log)[keyof typeof log]) => async (path: string) => {
     await rows.write(path);

@@ -19,18 +19,17 @@ export function conclusion(summary: Summary): string {
   return sentences.join(" ");
 }
 
-/** `success_ratio was 95 % (wanted: at least 99.9 %).` Violations that state their own cause take precedence. */
+/** `success_ratio was 95 % (wanted: at least 99.9 %).` Violations that state their own cause come first. */
 function missed({ objectives }: Summary): string {
   const causes = objectives.flatMap(({ cause }) => cause ?? []);
-  if (causes.length > 0) return `${causes.join("; ")}.`;
   const each = objectives
-    .filter(({ met }) => !met)
+    .filter(({ met, cause }) => !met && cause === undefined)
     .map((objective) => {
       const { metric, kind, value, reason } = objective;
       const found = value === null ? `could not be measured, because ${reason}` : `was ${formatMetric(kind, value)}`;
       return `${metric} ${found} (wanted: ${formatBounds(objective)})`;
     });
-  return `${each.join("; ")}.`;
+  return `${[...causes, ...each].join("; ")}.`;
 }
 
 function afterFailure({ experiment, run, warnings, checkers = [], objectives, members }: Summary): string {

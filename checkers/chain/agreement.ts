@@ -132,7 +132,7 @@ export class FinalBlocks {
     return {
       kind: "forked-chain",
       cause: `${cause}: ${sides.join(", but ")}`,
-      text: `${cause}, at ${timeOf(run, seenAtMs)}: ${sides.join(", but ")}${range}`,
+      text: `${cause}, seen at ${timeOf(run, seenAtMs)}: ${sides.join(", but ")}${range}`,
       atMs: Math.round(seenAtMs - run.measureFromMs),
       proof: { caption: "The final blocks of each branch", heads: ["height", ...names], rows },
     };

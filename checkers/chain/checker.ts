@@ -86,6 +86,14 @@ export const chain: BuiltInChecker<Observed | null> = {
           fix: [{ [place]: null }, "add `transaction` to that operation"],
         }
       : undefined,
+  problems: ({ objectives }) =>
+    objectives.flatMap(({ metric, min = 0, max = 0 }, index) => {
+      const isStrict = Object.values(chain.violations ?? {}).some((kind) => kind.strict && kind.metric === metric);
+      const rule = `any ${metric} fail the run; an objective cannot allow them.`;
+      return isStrict && min + max > 0
+        ? { path: `objectives[${index}]`, rule, fix: { [`objectives[${index}]`]: null } }
+        : [];
+    }),
   plan: ({ network }, system) => {
     const { depth = 0, settle: settleMs = defaultSettleMs } = system.finality?.(network) ?? {};
     const spec = { chain: { depth, settleMs, operations: [...transactionsOf(system)] } };

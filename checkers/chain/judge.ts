@@ -160,7 +160,7 @@ function judgeCoverage(
   run: ChainRun,
   blocks: FinalBlocks,
   members: readonly MemberProgress[],
-  { target }: Network,
+  { target, heads, finals }: Network,
   found: Findings,
 ): string {
   const start = run.all.startHeight ?? 0;
@@ -187,14 +187,25 @@ function judgeCoverage(
           ? `no recent block of ${listOf(unchecked.map(({ endpoint }) => endpoint.pod))} could be compared${problemOf(unchecked)}.`
           : undefined;
   if (text !== undefined) found.unknown.push({ text, fix: `${fixes.section} ${fixes.pruned}` });
-  else if (target <= start)
+  else if (finals.at(run.all.endMs) <= start && heads.at(run.all.endMs) > heads.at(run.measureFromMs) + 1) {
+    const text = `the head rose to ${heads.at(run.all.endMs)}, but the final height stayed at ${start}, so no block of this run was compared.`;
+    found.unknown.push({ text, fix: `${fixes.section} ${fixes.slow}` });
+  } else if (target <= start)
     found.warnings.push({
       text: "The chain finalized no block during the load.",
       fix: "Check `chain.head`, and read the members' logs.",
     });
   const readers = members.filter((_, place) => compared.some((height) => blocks.has(place, height))).length;
   const shared = blocks.heights.filter((height) => blocks.readers(height) >= Math.min(2, members.length)).length;
-  return `${plural(shared, "final height")} ${shared === 1 ? "was" : "were"} compared at ${plural(readers, "member")}`;
+  const [least] = members
+    .map(({ endpoint }, place) => ({
+      ...endpoint,
+      read: blocks.heights.filter((height) => blocks.has(place, height)).length,
+    }))
+    .sort((one, other) => one.read - other.read);
+  const fewest =
+    least && least.read < leastCompared * shared - 1 ? ` (${formatCount(least.read)} of them at ${least.pod})` : "";
+  return `${plural(shared, "final height")} ${shared === 1 ? "was" : "were"} compared at ${plural(readers, "member")}${fewest}`;
 }
 
 /** Lists all members of a small network, and the slowest ones of a large network. */

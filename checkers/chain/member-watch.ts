@@ -20,7 +20,7 @@ export interface WatchContext {
   /** Aborts when no more blocks may be read. */
   readonly signal: AbortSignal;
   /** Receives every block that was read, and returns its hash in the spelling that all members share. */
-  take(height: number, block: Awaited<ReturnType<BlockReader["block"]>>, isFinal: boolean): string;
+  take(height: number, block: Awaited<ReturnType<BlockReader["block"]>>, isFinal: boolean, pod: string): string;
 }
 
 /**
@@ -152,7 +152,7 @@ export class MemberWatch {
       this.blockProblem = `height ${height}: ${messageOf(error)}`;
     });
     if (block === undefined) return "failed";
-    const [known, hash] = [this.#hashes[height - base], take(height, block, isFinal)];
+    const [known, hash] = [this.#hashes[height - base], take(height, block, isFinal, this.endpoint.pod)];
     this.#hashes[height - base] = hash;
     const wasQueued = isFinal && this.#queue.delete(height);
     if (hash === known && !wasQueued) return "same";

@@ -13,6 +13,8 @@ const watchEndSchema = z.strictObject({
   endMs: z.number(),
   isInterrupted: z.boolean(),
   exampleTransaction: z.string().nullable(),
+  /** Describes the first block for which two members returned different transactions. */
+  differentBodies: z.string().nullable(),
   /** The last error for a block, by the ordinal of the member. */
   blockProblems: z.record(z.string(), z.string()),
 });

@@ -25,13 +25,11 @@ export function record(
   const log = newChainLog(index);
   const transactions = new TransactionWatch(log, (2 * spec.timeoutMs + 10_000) * 1000);
   const [spellings, finalHashes] = [new Map<string, string>(), new Set<string>()];
-  const take: WatchContext["take"] = (height, block, isFinal) => {
+  const take: WatchContext["take"] = (height, block, isFinal, pod) => {
     const known = spellings.get(normalized(block.hash));
     const hash = known ?? block.hash;
-    if (known === undefined) {
-      spellings.set(normalized(hash), hash);
-      transactions.block({ height, hash }, block.transactions, clock.nowUs());
-    }
+    if (known === undefined) spellings.set(normalized(hash), hash);
+    transactions.block({ height, hash }, { pod, transactions: block.transactions }, known === undefined, clock.nowUs());
     if (isFinal) finalHashes.add(hash);
     return hash;
   };
@@ -92,6 +90,7 @@ export function record(
       cancel();
       const observations: WatchEnd = {
         ...{ startHeight, target, waitFromMs: waitFromUs / 1000, endMs: endUs / 1000, isInterrupted: stop.aborted },
+        differentBodies: transactions.differentBodies ?? null,
         exampleTransaction: transactions.example ?? null,
         blockProblems: Object.fromEntries(
           members.flatMap((one) => (one.blockProblem ? [[one.endpoint.ordinal, one.blockProblem]] : [])),

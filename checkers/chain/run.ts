@@ -26,6 +26,7 @@ export const fixes = {
   pruned: "Let members keep their recent blocks, and let faults end before the load does.",
   slow: "If finality takes longer than the wait, increase network.chain.settle.",
   twin: "Start the partition earlier, or start the twin late, shortly before it: a twin can stall while it is connected to its member.",
+  unique: "Make each transaction unique, for example with {value}.",
   settle: "If the member only needs more time, increase network.chain.settle; otherwise read its log.",
   transaction:
     "Check with `orrery conformance` that `transaction` and `chain.block.transactions` produce the same strings. If they do, the chain accepts transactions without including them.",

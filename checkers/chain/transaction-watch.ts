@@ -1,8 +1,11 @@
 import { hash as digest } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import type { Completed } from "../../workloads/core/load.ts";
 import type { ChainLog } from "./rows.ts";
 
 const longestId = 100;
+/** The transactions of this many blocks are kept, to compare them with those that other members return. */
+const keptBodies = 64;
 
 /** Hex strings are the same in upper and lower case, and with or without 0x. */
 export const normalized = (text: string): string =>
@@ -15,10 +18,14 @@ function idOf(transaction: string): string {
 
 type Block = { readonly height: number; readonly hash: string };
 
+type Body = { readonly pod: string; readonly transactions: readonly string[] };
+
 /** Finds the transactions of one worker in the blocks. A block can arrive before the answer that names its transaction. */
 export class TransactionWatch {
   /** A transaction of some block, which shows the user what `transaction` has to produce. */
   example: string | undefined;
+  differentBodies: string | undefined;
+  readonly #bodies = new Map<string, Body>();
   readonly #log: ChainLog;
   readonly #keepUs: number;
   /** The hashes of the blocks that contain each of the worker's transactions. */
@@ -49,8 +56,24 @@ export class TransactionWatch {
     this.#unclaimed.delete(id);
   }
 
-  /** Receives each distinct block once. */
-  block(block: Block, transactions: readonly string[], atUs: number): void {
+  /** Receives every block that was read. A transaction is in a block if any member lists it there. */
+  block(block: Block, body: Body, isNew: boolean, atUs: number): void {
+    const known = this.#bodies.get(block.hash);
+    if (isNew) {
+      this.#bodies.set(block.hash, body);
+      if (this.#bodies.size > keptBodies) this.#bodies.delete(this.#bodies.keys().next().value ?? "");
+      this.#search(block, body.transactions, atUs);
+    } else if (known !== undefined && !isDeepStrictEqual(known.transactions, body.transactions)) {
+      const [listed, ids] = [new Set(known.transactions.map(idOf)), new Set(body.transactions.map(idOf))];
+      if (isDeepStrictEqual(listed, ids)) return;
+      this.differentBodies ??= `for block ${block.height}, ${known.pod} returned ${listed.size} transactions and ${body.pod} returned ${ids.size}`;
+      const added = body.transactions.filter((one) => !listed.has(idOf(one)));
+      this.#bodies.set(block.hash, { ...known, transactions: [...known.transactions, ...added] });
+      this.#search(block, added, atUs);
+    }
+  }
+
+  #search(block: Block, transactions: readonly string[], atUs: number): void {
     this.example = transactions[0]?.slice(0, longestId) ?? this.example;
     for (const [id, unclaimed] of this.#unclaimed) {
       if (unclaimed.atUs > atUs - this.#keepUs) break;

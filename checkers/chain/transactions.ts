@@ -28,6 +28,8 @@ export class Transactions {
   #duplicates = 0;
   #duplicateAtMs = never;
   #example: string | undefined;
+  /** An id that was acknowledged more often than it is in the chain. */
+  #repeated: string | undefined;
   readonly #lostRows: string[][] = [];
   readonly #duplicateRows: string[][] = [];
   /** Durations by `<operation>.<inclusion or finality>`. */
@@ -65,6 +67,16 @@ export class Transactions {
       this.lost = 0;
       return;
     }
+    if (this.#repeated !== undefined)
+      unknown.push({
+        text: `the load sent the transaction ${this.#repeated} more than once, so a loss cannot be distinguished from a discarded copy.`,
+        fix: fixes.unique,
+      });
+    if (all.differentBodies !== null)
+      warnings.push({
+        text: `Members list different transactions for one hash: ${all.differentBodies}.`,
+        fix: "Read the blocks from these members.",
+      });
     Object.assign(metrics, { lost_transactions: this.lost, duplicate_transactions: this.#duplicates });
     for (const [name, times] of this.#times) {
       if (skipped.some((time) => name.endsWith(`.${time}`))) continue;
@@ -100,7 +112,7 @@ export class Transactions {
     const { final, other, awaited } = this.#placesOf(worker);
     const isFinalizing = this.#finals.at(worker.endMs) > this.#finals.at((worker.waitFromMs + worker.endMs) / 2);
     const decidedAfterMs = this.#lastUnreadMs(worker, seenAtMs);
-    const used = new Int32Array(texts.id.length);
+    const [used, acknowledgements] = [new Int32Array(texts.id.length), new Int32Array(texts.id.length)];
     for (const acknowledged of [1, 0]) {
       for (let row = 0; row < rows; row += 1) {
         if (data.acknowledged[row] !== acknowledged) continue;
@@ -113,9 +125,11 @@ export class Transactions {
         const height = final.get(id)?.[used[code] ?? 0];
         if (height !== undefined) used[code] = (used[code] ?? 0) + 1;
         this.acknowledged += acknowledged;
+        acknowledgements[code] = (acknowledgements[code] ?? 0) + acknowledged;
         if (acknowledged === 1) this.#example ??= id;
         const isUndecided = dueMs <= decidedAfterMs || (isFinalizing && awaited.has(id));
-        if (acknowledged === 1 && height === undefined && isUndecided) this.#undecided += 1;
+        if (acknowledged === 1 && acknowledgements[code] !== 1 && height === undefined) this.#repeated ??= id;
+        else if (acknowledged === 1 && height === undefined && isUndecided) this.#undecided += 1;
         else if (acknowledged === 1 && height === undefined && ++this.lost <= mostExamples)
           this.#lostRows.push([
             id,

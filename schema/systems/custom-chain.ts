@@ -72,7 +72,7 @@ export const chainRequests = z.object({
     .meta({
       description:
         "The blocks that must never change: all (`head`), those at a depth, or up to the height of a request.",
-      examples: ["head", { depth: 6 }],
+      examples: [{ depth: 6 }, "head"],
     }),
 });
 export type ChainRequests = z.output<typeof chainRequests>;

@@ -22,6 +22,8 @@ export interface View {
   readonly branch?: { readonly name: string; readonly from: number };
   /** The number of recent blocks that it keeps. */
   readonly keeps?: number;
+  /** It returns blocks without their transactions. */
+  readonly hasOnlyHeaders?: boolean;
 }
 
 /** A chain whose state is a function of time. Tests replace parts of it to plant a defect. */
@@ -34,10 +36,12 @@ export interface SimulatedChain {
   depth: number;
   /** The members answer a request for the final height, which trails the head by `depth`. */
   reportsFinal: boolean;
+  finalAtMost?: number;
   heightAt(ms: number): number;
   /** Returns undefined while the member does not answer. */
   view(member: number, ms: number): View | undefined;
   hashOf(height: number, branch: string): string;
+  idOf?(sentMs: number): string;
   /** Returns the heights of the blocks that contain a transaction. */
   placesOf(id: string, sentMs: number): number[];
   /** Returns the time that a member needs for an answer. */
@@ -124,15 +128,15 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1): Promise<B
       final: async ({ ordinal }) => {
         const final = (await look(ordinal)).head - chain.depth;
         if (final < 0) throw new UnreadableAnswer("finalized block not found");
-        return final;
+        return Math.min(final, chain.finalAtMost ?? final);
       },
     }),
     block: async ({ ordinal }, height) => {
-      const { head, branch, keeps = Number.POSITIVE_INFINITY } = await look(ordinal);
+      const { head, branch, hasOnlyHeaders, keeps = Number.POSITIVE_INFINITY } = await look(ordinal);
       if (height > head || height <= head - keeps || random() < chain.errors)
         throw new UnreadableAnswer("no such block");
       const hash = chain.hashOf(height, branch !== undefined && height >= branch.from ? branch.name : "main");
-      return { hash, transactions: contents.get(height) ?? [] };
+      return { hash, transactions: hasOnlyHeaders ? [] : (contents.get(height) ?? []) };
     },
   };
   const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);
@@ -141,7 +145,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1): Promise<B
     const recorder = record({ spec, index, clock, stop: signal, over: signal }, spec.chain, reader);
     for (let sentMs = loadFromMs + index; sentMs < loadToMs; sentMs += 250) {
       await sleepUntil(clock, sentMs * 1000);
-      const transaction = `tx-${sentMs}`;
+      const transaction = chain.idOf?.(sentMs) ?? `tx-${sentMs}`;
       for (const height of chain.placesOf(transaction, sentMs))
         contents.set(height, [...(contents.get(height) ?? []), transaction]);
       const times = { intendedUs: sentMs * 1000, sentUs: sentMs * 1000, completedUs: sentMs * 1000 };

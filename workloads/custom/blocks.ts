@@ -1,12 +1,12 @@
 import { messageOf } from "../../schema/errors.ts";
-import type { Language } from "../../schema/expressions.ts";
+import type { Language, Variables } from "../../schema/expressions.ts";
 import type { Endpoint, RunSpec } from "../../schema/run.ts";
 import { blockLanguage, type ChainRequests, headLanguage } from "../../schema/systems/custom-chain.ts";
 import type { Request } from "../../schema/systems/custom-requests.ts";
 import { type BlockReader, UnreadableAnswer } from "../core/connector.ts";
 import { compileExcerpt } from "../core/failures.ts";
 import { compileAskOnce } from "./ask.ts";
-import { compileHeight, compileList, compileValue, type Reading, statusText, variablesOf } from "./meaning.ts";
+import { compileHeight, compileList, compileValue, statusText, variablesOf } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
 import { secretHeaderValues } from "./requests.ts";
 import { rpcErrorIn } from "./rpc-errors.ts";
@@ -24,7 +24,11 @@ export function describedBlocks(
   { head, block, final }: ChainRequests,
   client: Parameters<typeof compileAskOnce>[1],
 ): BlockReader {
-  const compile = <Value>(request: Request, language: Language, read: Reading<Value>) => {
+  const compile = <Value>(
+    request: Request,
+    language: Language,
+    read: (answer: Variables, height?: number) => Value,
+  ) => {
     const ask = compileAskOnce(request, client, limitMs, language);
     const excerpt = compileExcerpt(secretHeaderValues(request));
     return async (endpoint: Endpoint, height?: number): Promise<Value> => {
@@ -32,9 +36,12 @@ export function describedBlocks(
       const variables = variablesOf(answer);
       try {
         if (answer.status >= 300) throw new Error(statusText(answer));
-        return read(variables);
+        return read(variables, height);
       } catch (error) {
-        throw new UnreadableAnswer(excerpt(rpcErrorIn(variables.json)?.message ?? messageOf(error), 300));
+        const reason = rpcErrorIn(variables.json)?.message ?? messageOf(error);
+        throw new UnreadableAnswer(
+          excerpt(answer.body.length > 100 ? reason : `${reason}; the response is ${answer.body}`, 300),
+        );
       }
     };
   };
@@ -44,9 +51,11 @@ export function describedBlocks(
     head: compile(head, headLanguage, compileHeight(head.height)),
     ...(typeof final === "object" &&
       "height" in final && { final: compile(final, headLanguage, compileHeight(final.height)) }),
-    block: compile(block, blockLanguage, (answer) => {
+    block: compile(block, blockLanguage, (answer, height = 0) => {
       const hash = hashIn(answer);
       if (hash === "") throw new Error(`${JSON.stringify(block.hash)} is empty`);
+      if (Math.abs(Number(hash) - height) <= 1)
+        throw new Error(`${JSON.stringify(block.hash)} gives a height, ${hash}, not a hash`);
       return { hash, transactions: transactionsIn(answer) };
     }),
   };

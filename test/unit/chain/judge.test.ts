@@ -118,6 +118,23 @@ test("a fork is shown as its branches", async () => {
   });
 });
 
+test("a member that returns only headers is named, and causes no lost transactions", async () => {
+  const { metrics, warnings } = await judgeWith(({ heightAt }, member, ms) => ({
+    head: heightAt(ms),
+    hasOnlyHeaders: member === 0,
+  }));
+  expect(metrics).toMatchObject({ lost_transactions: 0, duplicate_transactions: 0 });
+  expect(texts(warnings)).toContain("for block 7, member-0 returned 0 transactions and member-1 returned 4");
+});
+
+test("the coverage names a member of which few blocks were read", async () => {
+  const { coverage } = await judgeWith(({ heightAt }, member, ms) => ({
+    head: heightAt(ms),
+    ...(member === 3 && ms > 4_500 && { keeps: 0 }),
+  }));
+  expect(coverage).toBe("18 final heights were compared at 4 members (9 of them at member-3).");
+});
+
 test("hashes that differ only in spelling are equal", async () => {
   const hashOf = (height: number, branch: string) =>
     branch === "main" ? `0x${"ab".repeat(16)}${height}` : `${"AB".repeat(16)}${height}`;
@@ -140,6 +157,16 @@ describe("no verdict", () => {
       "no block can be read",
       () => judgeSimulated(plainChain({ errors: 1 })),
       "could not be compared; the last error at member-0",
+    ],
+    [
+      "all transactions are the same",
+      () => judgeSimulated(plainChain({ idOf: () => "hello", placesOf: (_, ms) => (ms === 1_000 ? [7] : []) })),
+      "the load sent the transaction hello more than once",
+    ],
+    [
+      "no block of the run becomes final",
+      () => judgeSimulated(plainChain({ finalAtMost: 3, reportsFinal: true })),
+      "the final height stayed at 3",
     ],
     ["the height never rises", () => judgeWith(() => ({ head: 0 })), "no member reported a final block"],
     [

@@ -80,6 +80,14 @@ describe("reading a chain", () => {
     expect(await reader?.final?.(node)).toBe(14);
   });
 
+  test("a block number is not a hash, and a short response is shown", async (t) => {
+    const node = await rpcServer(t, (_, [height]) => (height === "0x1a" ? { number: height } : null));
+    const block = { ...call("block", "{height.hex()}"), hash: "json.result.number", transactions: "[]" };
+    const reader = blocks(specOf(withChain({ block })).parameters);
+    await expect(reader?.block(node, 26)).rejects.toThrow('"json.result.number" gives a height, 0x1a, not a hash');
+    await expect(reader?.block(node, 27)).rejects.toThrow('the response is {"jsonrpc":"2.0","id":1,"result":null}');
+  });
+
   test("every request can be a function of the connector", async () => {
     const connector = `export const connect = () => ({
       head: () => 7,
@@ -201,10 +209,10 @@ describe("conformance", () => {
   });
 
   test("finds a hash that does not depend on the block, and a height that is not in the answer", async (t) => {
-    const block = { ...stubSection.chain.block, hash: "json.jsonrpc" };
+    const block = { ...stubSection.chain.block, hash: "json.jsonrpc + '-chain'" };
     const final = { get: "/status", height: "json.result.finalized" };
     expect(await problems(t, withChain({ block, final }))).toEqual([
-      expect.stringMatching(/own hash: heights \d+ and \d+ both give 2\.0$/),
+      expect.stringMatching(/own hash: heights \d+ and \d+ both give 2\.0-chain$/),
       expect.stringMatching(/^chain\.final .*"json\.result\.finalized" cannot be found/),
     ]);
   });

@@ -122,6 +122,7 @@ export const mistakes: readonly Mistake[] = [
   ["custom", chain({ final: "latest" }), chain({})],
   ["custom", chain({ block: { get: "/block", hash: "body" } }), chain({})],
   ["custom", request({ transaction: "key" })],
+  ["custom", { ...chain({}), objectives: [{ metric: "forked_heights", max: 3 }] }],
   ["custom", { ...chain({}), objectives: [{ metric: "lost_transactions", max: 0 }] }],
   ["custom", { ...chain({}), ...request({ transaction: "key", resendAfter: "1s" }) }, request({ transaction: "key" })],
   // schema/validators.ts, systems/custom-twins.ts
