@@ -112,10 +112,7 @@ export function validatorTargets(validators: Validators | undefined, usualCount?
     .transform(({ role, count = usualCount }, context) => {
       const all = role === "honest" ? honestOf(validators) : [...copiesOf(validators), ...validators.twins];
       if (all.length >= (count ?? 1)) return { ordinals: all.slice(0, count) };
-      return refuse(
-        context,
-        `the network has ${all.length} pods with the role ${role}; network.twins decides the roles`,
-      );
+      return refuse(context, `the network has ${all.length} pods with the role ${role}, as set by network.twins`);
     });
   const weight = z
     .strictObject({
@@ -148,7 +145,7 @@ export function twinLinks(validators: Validators | undefined) {
       if (validators.twins.length === 0)
         refuse(
           context,
-          "the network has no twins; add them with network.twins",
+          "the network has no twins, because network.twins is not set",
           new Sample("halves", "halves or other links"),
         );
       const [one, other] = sidesOf(validators);
