@@ -61,13 +61,18 @@ export class FinalBlocks {
     return this.#finals.get(height)?.last.reduce((sum, row) => sum + Number(row >= 0), 0) ?? 0;
   }
 
-  /** Adds forks and changed final blocks to the findings. */
-  judge({ metrics, violations }: Findings): void {
+  /**
+   * Adds forks and changed final blocks to the findings.
+   *
+   * @param context Clauses that are added to the cause of each violation
+   */
+  judge({ metrics, violations }: Findings, context: readonly string[]): void {
+    const add = (one: Violation) => violations.push({ ...one, cause: [one.cause, ...context].join("; ") });
     const forked = this.heights.filter((height) => this.#forkAt(height) !== undefined);
     const changed = new Set(this.#changes.map(([row]) => this.#row(row).height));
     Object.assign(metrics, { forked_heights: forked.length, changed_final_blocks: changed.size });
-    if (forked.length > 0) violations.push(this.#fork(forked));
-    if (changed.size > 0) violations.push(this.#change(changed.size));
+    if (forked.length > 0) add(this.#fork(forked));
+    if (changed.size > 0) add(this.#change(changed.size));
   }
 
   #row(row: number) {

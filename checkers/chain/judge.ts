@@ -47,10 +47,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   const blocks = new FinalBlocks(run);
   const transactions = new Transactions(run, blocks, finals);
   const share = twins.length === 0 ? [] : [byzantineShare(endpoints)];
-  blocks.judge(found);
-  found.violations.forEach((one, index) => {
-    found.violations[index] = { ...one, cause: [one.cause, ...share].join("; ") };
-  });
+  blocks.judge(found, share);
   judgeTwins(run, twins, heads, blocks, found);
   judgeCatchUp(run, members, network, found);
   transactions.judge(found, Object.keys(systemOf(experiment.network).times));
