@@ -4,8 +4,8 @@ import type { BuiltInChecker } from "../checker.ts";
 import type { Observed } from "./read.ts";
 import { chainTables } from "./tables.ts";
 
-/** Returns the time between two requests for a member's height. All members together get at most 200 per second. */
-export const pollEveryMs = (members: number): number => Math.max(200, 5 * members);
+/** Returns the time between two requests for a member's height. All members together get at most 100 per second. */
+export const pollEveryMs = (members: number): number => Math.max(200, 10 * members);
 const defaultSettleMs = 60_000;
 /** The time for reading the last blocks after the wait. */
 export const finishLimitMs = 15_000;

@@ -50,12 +50,16 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   blocks.judge(found, share);
   judgeTwins(run, twins, heads, blocks, found);
   judgeCatchUp(run, members, network, found);
-  transactions.judge(found, Object.keys(systemOf(experiment.network).times));
-  const stall = measurePace(run, network, transactions.lost > 0, found);
+  // After a fork there is no single final chain, and a mix of the branches would show losses and duplicates that no member has.
+  if (found.metrics.forked_heights === 0) transactions.judge(found, Object.keys(systemOf(experiment.network).times));
+  const hasLost = (found.metrics.lost_transactions ?? 0) > 0;
+  const stall = measurePace(run, network, hasLost, found);
   const reorgs = measureReorgs(run, found);
   const coverage = judgeCoverage(run, blocks, members, network, found);
 
-  const tables = [membersTable(members, blocks), reorgs, transactions.lostTable].filter(({ rows }) => rows.length > 0);
+  const tables = [membersTable(members, blocks), reorgs, ...(hasLost ? [transactions.lostTable] : [])].filter(
+    ({ rows }) => rows.length > 0,
+  );
   const { reorg_depth: depth = 0, lost_transactions: lost, forked_heights: forked } = found.metrics;
   const text = [
     `${coverage}${forked === 0 ? ", without a fork" : ""}`,
@@ -97,6 +101,7 @@ function whyMisread(run: ChainRun): string | undefined {
 
 function whyNoValue(metric: string, { metrics }: Findings): string {
   const { subject, percentile } = splitMetric(metric);
+  if (!(metric in metrics) && metrics.forked_heights !== 0) return "the chain forked";
   if (!(metric in metrics))
     return subject === "block_time" ? "the measure phase had fewer than two new blocks" : "it could not be measured";
   if (percentile !== undefined)

@@ -118,6 +118,15 @@ test("a fork is shown as its branches", async () => {
   });
 });
 
+test("transactions are not judged after a fork", async () => {
+  const { metrics, explain } = await judgeWith(({ heightAt }, member, ms) => ({
+    head: heightAt(ms),
+    ...(member > 1 && { branch: { name: "other", from: 9 } }),
+  }));
+  expect(metrics).not.toHaveProperty("duplicate_transactions");
+  expect(explain?.("lost_transactions")).toBe("the chain forked");
+});
+
 test("a member that returns only headers is named, and causes no lost transactions", async () => {
   const { metrics, warnings } = await judgeWith(({ heightAt }, member, ms) => ({
     head: heightAt(ms),
