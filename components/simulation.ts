@@ -151,6 +151,7 @@ export class Simulation extends pulumi.ComponentResource {
           )
         : undefined;
     if (args.run !== undefined) {
+      const injected = { ...experiment, prepareFor: [] };
       new WorkloadRun(
         "run",
         {
@@ -161,8 +162,8 @@ export class Simulation extends pulumi.ComponentResource {
           target,
           network,
           conductor,
-          linkAgents: chaosMesh ?? (changesLinks(experiment) ? agents : undefined),
-          memberAgents: hitsByAgent(experiment) ? agents : undefined,
+          linkAgents: changesLinks(injected) ? (chaosMesh ?? agents) : undefined,
+          memberAgents: hitsByAgent(injected) ? agents : undefined,
           watching,
           programOf: programsOf(experiment, { namespace: place, images: target.images }),
         },

@@ -4,6 +4,7 @@ import { arrivalSchema } from "./arrival.ts";
 import { withDeadline } from "./fault-times.ts";
 import { faultSchema } from "./faults.ts";
 import { failoverNeeds } from "./judged-operations.ts";
+import { linkFaultKinds } from "./link-faults.ts";
 import type { MeasuredSystem } from "./metrics.ts";
 import { objectiveSchema } from "./objectives.ts";
 import { observeSchema } from "./observe.ts";
@@ -88,6 +89,14 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       .max(256)
       .default([])
       .meta({ description: "Faults to inject during the run." }),
+    prepareFor: z
+      .array(z.enum([...linkFaultKinds, ...definition.faults]))
+      .optional()
+      .meta({
+        description:
+          "Deploy everything that these kinds of faults need, so that later runs with them do not change the network. `start` also prepares for downtimes.",
+        examples: [["partition", "start"]],
+      }),
     actions: z
       .array(actionSchema(upgrade, requestActionSchema(definition.roles)))
       .max(64)

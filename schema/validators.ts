@@ -72,7 +72,7 @@ function byWeight(bound: (typeof bounds)[number], validators: Validators): numbe
 }
 
 /** Puts each member that has a twin on one side and its twin on the other, and divides the honest weight as evenly as possible. */
-function sidesOf(validators: Validators): [number[], number[]] {
+export function sidesOf(validators: Validators): [number[], number[]] {
   const sides: [number[], number[]] = [[], []];
   const weightOf = (side: readonly number[]): number => total(side.map((ordinal) => validators.weights[ordinal] ?? 0));
   for (const ordinal of heaviestFirst(honestOf(validators), validators))

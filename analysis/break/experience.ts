@@ -51,7 +51,13 @@ export class Experience {
 
   /** When everything that a fault did will be undone, as far as earlier ones tell. */
   endOf({ choice, atMs, forMs }: TimedFault): number {
-    return atMs + (forMs ?? this.#usual(choice.fault.kind, ({ backMs }) => backMs, usualMs.back));
+    if (choice.lasts) return atMs + (forMs ?? 0);
+    const restartMs = this.#usual(
+      choice.fault.kind,
+      ({ backMs, downMs = 0 }) => backMs && backMs - downMs,
+      usualMs.back,
+    );
+    return atMs + (forMs ?? 0) + restartMs;
   }
 
   /** Time from a fault to the next leader. */

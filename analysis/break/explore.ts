@@ -1,3 +1,4 @@
+import { faultTraits } from "../../schema/faults.ts";
 import type { FaultChoice } from "../../schema/study/fault-choices.ts";
 import type { Experience } from "./experience.ts";
 import { type Gap, gaps, type Schedule, type TimedFault } from "./schedule.ts";
@@ -9,7 +10,7 @@ export interface SearchPlan {
   readonly choices: readonly FaultChoice[];
   /** Most faults that last at the same time. */
   readonly atOnce: number;
-  /** Time in which the network has to serve again. */
+  /** How long the load continues after the last fault, so that the network can show that it serves again. */
   readonly recoverMs: number;
   /** Members of a smaller network that would do as well; absent where the experiment has no more. */
   readonly fewerMembers?: number | undefined;
@@ -34,6 +35,9 @@ interface Step {
 /** Adds up what speaks against a step; the lowest is taken. */
 const costs = { tried: 1.5, known: 1.5, another: 1, gap: { back: 0, during: 0.5, later: 2 }, chance: 1 } as const;
 
+/** A member that starts late is down from the beginning, so its start is the first fault of a run. */
+const startsLate = ({ fault }: FaultChoice): boolean => faultTraits[fault.kind].startsLate === true;
+
 const stepName = (before: FaultChoice | undefined, { choice, gap }: Step): string =>
   `${before?.name ?? ""}, ${gap}: ${choice.name}`;
 
@@ -52,7 +56,7 @@ export function drawSchedule(plan: SearchPlan, experience: Experience, random: (
     const steps = plan.choices
       .flatMap((choice) => gaps.map((gap): Step => ({ choice, gap })))
       .filter((step) => !refused.has(`${faults.length} ${stepName(before?.choice, step)}`))
-      .filter((step) => isFair(step, row))
+      .filter((step) => isFair(step, row) && !(startsLate(step.choice) && before !== undefined))
       .map((step) => ({ step, cost: costOf(step, before?.choice, tried) + costs.chance * random() }));
     const next = steps.reduce<(typeof steps)[number] | undefined>(
       (best, one) => (one.cost < (best?.cost ?? Number.POSITIVE_INFINITY) ? one : best),
@@ -125,8 +129,15 @@ function placed({ choice, gap }: Step, faults: readonly TimedFault[], { plan, ex
         : gap === "during"
           ? before.atMs + experience.leaderMs(before.choice.fault) + soonMs
           : overMs + plan.recoverMs / 2;
-  const forMs = lengthsMs[Math.floor(random() * lengthsMs.length)] ?? 5_000;
-  return { choice, gap, atMs: Math.round(atMs / 100) * 100, ...(choice.lasts ? { forMs } : {}) };
+  const lengths = choice.lengthsMs ?? lengthsMs;
+  const forMs = lengths[Math.floor(random() * lengths.length)] ?? 5_000;
+  const lasts = choice.lasts || (choice.mayLast === true && random() < 0.5);
+  return {
+    choice,
+    gap,
+    atMs: Math.round(atMs / 100) * 100 + (startsLate(choice) ? forMs : 0),
+    ...(lasts && { forMs }),
+  };
 }
 
 /** A measure phase that is long enough to see the network serve again. */

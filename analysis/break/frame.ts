@@ -2,9 +2,11 @@ import type { ViolationKind } from "../../checkers/checker.ts";
 import { checkersOf, strictViolationOf, violationKinds } from "../../checkers/index.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { crossFieldProblems } from "../../schema/experiment-problems.ts";
+import { faultTraits, memberFaultKinds } from "../../schema/faults.ts";
 import { yamlText } from "../../schema/fix-text.ts";
 import { parseMetric } from "../../schema/metrics.ts";
 import type { Objective } from "../../schema/objectives.ts";
+import { type FaultChoice, stallOf } from "../../schema/study/fault-choices.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { type Frame, type Schedule, seconds } from "./schedule.ts";
 import { fileName } from "./seen.ts";
@@ -22,13 +24,15 @@ function objectiveOf(
   return { metric, ...(min !== undefined && { min: written(min) }), ...(max !== undefined && { max: written(max) }) };
 }
 
+const lateKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
+
 const kindsIn = ({ network }: Experiment) => violationKinds(checkersOf(systemOf(network)));
 
 /**
  * The experiment in which faults are tried: with the objectives that faults alone may not make it miss. Times, rates and shares of
  * successes are left out, since a fault slows every network.
  */
-export function frameOf(experiment: Experiment): Frame {
+export function frameOf(experiment: Experiment, choices: readonly FaultChoice[] = []): Frame {
   const { arrival, phases } = experiment.workload;
   const objectives = objectivesOf(experiment);
   const load =
@@ -37,8 +41,10 @@ export function frameOf(experiment: Experiment): Frame {
       : "stages" in arrival
         ? undefined
         : { path: "workload.arrival.rate", amount: arrival.rate, unit: "/s" };
+  const kinds = choices.flatMap(({ fault, mayLast }) => (mayLast ? [fault.kind, ...lateKinds] : [fault.kind]));
   return {
     settings: {
+      ...(kinds.length > 0 && { prepareFor: yamlText([...new Set(kinds)]) }),
       "workload.phases.warmup": seconds(Math.min(phases.warmup, 3_000)),
       ...(experiment.actions.length > 0 && { actions: "[]" }),
       observe: "{}",
@@ -55,7 +61,8 @@ const leastMembers = 3;
 /** The smaller network, where a field says how many members there are and nothing else in the experiment needs them all. */
 function fewerMembers(experiment: Experiment): Pick<Frame, "smaller"> {
   const { network } = experiment;
-  const { members } = systemOf(network);
+  const { members, validators } = systemOf(network);
+  if (validators?.twins.length) return {}; // With fewer members, the twins would have a larger share of the weight.
   const all = members(network);
   const withLeast = (field: string) => ({ ...network, [field]: leastMembers });
   const setsMembers = ([field, value]: [string, unknown]) =>
@@ -101,7 +108,8 @@ export function objectivesFor(what: string, experiment: Experiment, limitMs: num
   const own = objectivesOf(experiment).find(
     ({ metric, promql, log }) => fileName(String(promql ?? log ?? metric)) === what,
   );
-  const halt = { metric: "halt", max: seconds(limitMs) };
+  const stall = stallOf(experiment);
+  const halt = { metric: what === stall?.finding ? stall.metric : "halt", max: seconds(limitMs) };
   const kind = what === "crash" ? { metric: "restarts", max: 0 } : kindsIn(experiment).get(what);
   return listText([(kind && objectiveOf(kind, experiment)) ?? own ?? halt]);
 }

@@ -1,6 +1,8 @@
 import { violationKinds } from "../../checkers/index.ts";
+import { faultTraits } from "../../schema/faults.ts";
 import { endOfFault } from "../../schema/run.ts";
-import type { Broken, Seen } from "../../schema/study/break.ts";
+import { type Broken, defaultRecoverMs, type Seen } from "../../schema/study/break.ts";
+import { stallOf } from "../../schema/study/fault-choices.ts";
 import type { ObjectiveResult, Summary } from "../../schema/summary.ts";
 import { wasShortOfCpu } from "../checks/machine.ts";
 import type { WholeRun } from "../measured-run.ts";
@@ -23,7 +25,7 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">, 
   const { verdict, reasons, faults } = summary;
   if (whole === null) return { tells: false, broken: [], faults: [] };
   const since = (atMs: number | null): number | null => (atMs === null ? null : Math.round(atMs - whole.measureFromMs));
-  const serving = servesAgain(whole, recoverMs);
+  const serving = recovers(whole, recoverMs);
   const isDoubted = verdict === "invalid" && reasons.some(({ check }) => !ofFaults.includes(check));
   return {
     tells: !isDoubted && serving !== "unknown",
@@ -38,6 +40,7 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">, 
       whom: meantText(fault),
       atMs: fault.applied ? since(fault.actedAtMs) : null,
       backMs: since(endOfFault(fault)),
+      ...(faultTraits[fault.kind].isReplaced && fault.forMs !== undefined && { downMs: fault.forMs }),
       leaderMs: fault.leaderAfter === fault.leaderBefore ? null : since(fault.leaderAfterAtMs),
     })),
   };
@@ -64,14 +67,36 @@ function crashes({ objectives, members }: Summary, whole: WholeRun): Broken[] {
   ];
 }
 
+/** `unknown`: the network did not recover, but the run ended too early, or the machine was short of CPU. */
+type Recovery = Broken | "yes" | "unknown";
+
 /**
- * Tells whether every operation succeeded again soon after the last fault. `unknown`: it did not, and the run ended too early, or
- * nobody had the CPU for it.
+ * Checks that the network made progress after the last fault, if a checker observes progress, and then served again. Consensus
+ * protocols double their timeouts while they lack a quorum, so a halt may take twice its length to end.
  */
-function servesAgain(whole: WholeRun, recoverMs: number): Broken | "yes" | "unknown" {
-  const { conductor, workers, measureFromMs, spec } = whole;
+function recovers(whole: WholeRun, recoverMs: number): Recovery {
+  const { conductor, measureFromMs, checked, spec } = whole;
   const ends = conductor.faults.flatMap((fault) => endOfFault(fault) ?? replacedAt(fault, whole) ?? []);
   const lastMs = Math.max(measureFromMs, ...ends);
+  const [progress] = checked.flatMap(({ judgement }) => judgement.progress ?? []);
+  const what = stallOf(whole.experiment)?.finding;
+  if (progress === undefined || what === undefined) return servesAgain(whole, lastMs, recoverMs);
+  const { timesMs, untilMs, text } = progress;
+  const haltedAtMs = timesMs.findLast((atMs) => atMs <= lastMs) ?? measureFromMs;
+  const resumedAtMs = timesMs.find((atMs) => atMs > lastMs);
+  const silentMs = (resumedAtMs ?? untilMs) - lastMs;
+  if (silentMs < Math.max(recoverMs, 2 * (lastMs - haltedAtMs))) {
+    const servingMs = Math.min(recoverMs, Math.max(defaultRecoverMs, spec.timeoutMs));
+    return resumedAtMs === undefined ? "unknown" : servesAgain(whole, resumedAtMs, servingMs);
+  }
+  if (wasShortOfCpu(whole, lastMs, lastMs + silentMs)) return "unknown";
+  const atMs = Math.round(haltedAtMs - measureFromMs);
+  return { what, atMs, text: `${text} for ${formatMs(silentMs)} after the last fault was over` };
+}
+
+/** Checks that every operation succeeded again soon after `lastMs`. */
+function servesAgain(whole: WholeRun, lastMs: number, recoverMs: number): Recovery {
+  const { workers, measureFromMs, spec } = whole;
   const endMs = measureFromMs + spec.phases.measureMs;
   const answered = new Map<string, number>();
   eachOperation(workers, ({ name, ok, intendedMs, completedMs }) => {

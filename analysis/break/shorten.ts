@@ -153,10 +153,10 @@ export class Shortening {
   }
 
   #withShorterFault(from: Schedule, index: number): Schedule {
-    const lasts = from.faults[index]?.forMs ?? 0;
-    if (lasts <= shortestMs) return from;
-    const faults = from.faults.map((fault, place) => (place === index ? { ...fault, forMs: shortestMs } : fault));
-    return this.#scheduleOf(faults, from);
+    const { forMs, ...fault } = from.faults[index] as TimedFault;
+    const leastMs = fault.choice.lasts ? Math.min(...(fault.choice.lengthsMs ?? [shortestMs])) : 0;
+    if (forMs === undefined || forMs <= leastMs) return from;
+    return this.#scheduleOf(from.faults.with(index, leastMs === 0 ? fault : { ...fault, forMs: leastMs }), from);
   }
 
   /**
@@ -246,7 +246,7 @@ export class Shortening {
 
 /** The same faults on fewer members; not where they name members that would be missing, or another part of all. */
 function withFewerMembers(from: Schedule, members: number | undefined): Schedule {
-  const isNamed = from.faults.some(({ choice }) => JSON.stringify(choice.fault).includes('"ordinals"'));
+  const isNamed = from.faults.some(({ choice }) => /"(ordinals|weight)"/.test(JSON.stringify(choice.fault)));
   return members === undefined || isNamed ? from : { ...from, members };
 }
 

@@ -75,6 +75,10 @@ export const chain: BuiltInChecker<Observed | null> = {
     texts: { "<operation>.finality": "time from when the operation was due until its block was final at some member" },
   },
   tables: chainTables,
+  stall: {
+    ...{ finding: "stalled-chain", metric: "finality_gap" },
+    waitMs: ({ network }, system) => system.finality?.(network).settle ?? defaultSettleMs,
+  },
   whyNotCompared: ({ definition }) =>
     definition?.includesWarmup ? undefined : "it is measured by polling; name it with --metric to judge it",
   judgedOperations: ({ subject, percentile }, system) =>

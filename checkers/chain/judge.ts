@@ -49,9 +49,11 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   const share = twins.length === 0 ? [] : [byzantineShare(endpoints)];
   blocks.judge(found, share);
   judgeTwins(run, twins, heads, blocks, found);
-  judgeCatchUp(run, members, network, found);
-  // After a fork there is no single final chain, and a mix of the branches would show losses and duplicates that no member has.
-  if (found.metrics.forked_heights === 0) transactions.judge(found, Object.keys(systemOf(experiment.network).times));
+  // With conflicting final blocks, there is no single chain to catch up with or to look up transactions in.
+  if (found.violations.length === 0) {
+    judgeCatchUp(run, members, network, found);
+    transactions.judge(found, Object.keys(systemOf(experiment.network).times));
+  }
   const hasLost = (found.metrics.lost_transactions ?? 0) > 0;
   const stall = measurePace(run, network, hasLost, found);
   const reorgs = measureReorgs(run, found);
@@ -75,6 +77,13 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   return {
     ...found,
     ...{ text, tables, coverage: `${coverage}.`, samples: transactions.samples },
+    ...((settings.operations.length > 0 || finals.steps.length > 1) && {
+      progress: {
+        timesMs: finals.steps.map(({ atMs }) => atMs),
+        untilMs: run.all.endMs,
+        text: "no block became final",
+      },
+    }),
     explain: (metric) => {
       if (metric.endsWith("_transactions") && transactions.acknowledged === 0) return "no transaction was acknowledged";
       return Number.isFinite(found.metrics[metric]) ? undefined : whyNoValue(metric, found);
@@ -102,6 +111,7 @@ function whyMisread(run: ChainRun): string | undefined {
 function whyNoValue(metric: string, { metrics }: Findings): string {
   const { subject, percentile } = splitMetric(metric);
   if (!(metric in metrics) && metrics.forked_heights !== 0) return "the chain forked";
+  if (!(metric in metrics) && metrics.changed_final_blocks !== 0) return "a final block was replaced";
   if (!(metric in metrics))
     return subject === "block_time" ? "the measure phase had fewer than two new blocks" : "it could not be measured";
   if (percentile !== undefined)

@@ -25,12 +25,17 @@ export function record(
   const log = newChainLog(index);
   const transactions = new TransactionWatch(log, (2 * spec.timeoutMs + 10_000) * 1000);
   const [spellings, finalHashes] = [new Map<string, string>(), new Set<string>()];
+  const finalHeights = new Set<number>();
+  let [finalAtUs, failedAtUs] = [0, 0];
   const take: WatchContext["take"] = (height, block, isFinal, pod) => {
     const known = spellings.get(normalized(block.hash));
     const hash = known ?? block.hash;
     if (known === undefined) spellings.set(normalized(hash), hash);
     transactions.block({ height, hash }, { pod, transactions: block.transactions }, known === undefined, clock.nowUs());
-    if (isFinal) finalHashes.add(hash);
+    if (!isFinal || finalHashes.has(hash)) return hash;
+    finalHashes.add(hash);
+    finalHeights.add(height);
+    finalAtUs = clock.nowUs();
     return hash;
   };
   const [pollsEnded, readsEnded] = [new AbortController(), new AbortController()];
@@ -69,15 +74,24 @@ export function record(
 
   let [waitFromUs, target] = [0, -1];
   return {
-    completed: (operation) => operations.includes(operation.operation) && transactions.completed(operation),
+    completed: (operation) => {
+      if (!operations.includes(operation.operation)) return;
+      transactions.completed(operation);
+      if (!operation.outcome.ok) failedAtUs = Math.max(failedAtUs, operation.intendedUs);
+    },
     ...(index === 0 && {
       progress: () => ({ heights: watched.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)) }),
     }),
     afterLoad: async () => {
       waitFromUs = clock.nowUs();
       target = highestFinal();
+      const hasConflict = (): boolean => index === 0 && finalHashes.size > finalHeights.size;
+      // Transactions that failed after the last final block are a sign of a halt, and the wait shows whether it ends.
       const isSettled = (): boolean =>
-        members.every(({ state, final }) => state === "ok" && final >= target) && transactions.areAllIn(finalHashes);
+        hasConflict() ||
+        (members.every(({ state, final }) => state === "ok" && final >= target) &&
+          transactions.areAllIn(finalHashes) &&
+          finalAtUs >= failedAtUs);
       do await sleepUntil(clock, clock.nowUs() + intervalUs, stop);
       while (!stop.aborted && clock.nowUs() < waitFromUs + settleMs * 1000 && !isSettled());
     },

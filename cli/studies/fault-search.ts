@@ -7,7 +7,9 @@ import { type Frame, faultsText, settingsOf, writtenFault } from "../../analysis
 import { FaultSearch } from "../../analysis/break/search.ts";
 import type { Finding } from "../../analysis/break/shorten.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import { allows } from "../../schema/study/fault-choices.ts";
+import type { Experiment } from "../../schema/experiment.ts";
+import { defaultRecoverMs } from "../../schema/study/break.ts";
+import { allows, stallOf } from "../../schema/study/fault-choices.ts";
 import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { formatSeconds } from "../terminal/console.ts";
@@ -18,11 +20,21 @@ export type FaultStudy = LoadedStudy & { readonly break: FaultSearchRange };
 
 export const searchesFaults = (study: LoadedStudy): study is FaultStudy => study.break !== undefined;
 
+/** A checker that waits for progress after the load, and stops waiting when it sees some, saves that much load after the last fault. */
+const loadAfterMs = ({ recover }: FaultSearchRange, experiment: Experiment): number =>
+  Math.max(Math.min(recover, defaultRecoverMs), recover - (stallOf(experiment)?.waitMs ?? 0));
+
 /** The search that a record has come to. */
 export function searchOf({ break: range, seed, base }: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
   const { smaller } = frameOf(base.experiment);
   const plan: SearchPlan = {
-    ...{ seed, forMs: range.for, recoverMs: range.recover, atOnce: range.atOnce, choices: range.choices },
+    ...{
+      seed,
+      forMs: range.for,
+      recoverMs: loadAfterMs(range, base.experiment),
+      atOnce: range.atOnce,
+      choices: range.choices,
+    },
     fewerMembers: smaller?.members,
     allows: (faults, members) =>
       allows(
@@ -63,7 +75,7 @@ export async function runSearch(
   const runs = new RecordedRuns(study, begun, means);
   await runs.takeUp();
   const search = searchOf(study, runs.record);
-  const frame = frameOf(study.base.experiment);
+  const frame = frameOf(study.base.experiment, study.break.choices);
   for (let next = search.next; next !== undefined; next = search.next) {
     if (performance.now() + next.measureMs + search.experience.besideLoadMs > endMs) {
       means.console.info("the time budget is used up; run the same command to continue");
@@ -88,12 +100,11 @@ async function write(
   frame: Frame,
   { folder, file }: { readonly folder: string; readonly file: string },
 ): Promise<Found> {
-  const haltMs = longestHaltMs(schedule);
-  const settings = settingsOf(
-    what === "no-recovery" ? { ...schedule, measureMs: schedule.measureMs + haltMs } : schedule,
-    frame,
-  );
-  const objectives = objectivesFor(what, study.base.experiment, haltMs);
+  const { experiment } = study.base;
+  const haltMs = longestHaltMs(schedule) + study.break.recover - loadAfterMs(study.break, experiment);
+  const isHalt = what === "no-recovery" || what === stallOf(experiment)?.finding;
+  const settings = settingsOf(isHalt ? { ...schedule, measureMs: schedule.measureMs + haltMs } : schedule, frame);
+  const objectives = objectivesFor(what, experiment, haltMs);
   const { source } = await study.experimentWith({ ...settings, objectives });
   const found = { what, text, run, faults: faultsText(schedule), broke: counted.broke, of: counted.of };
   const path = join(folder, `${what}.yaml`);

@@ -1,4 +1,10 @@
-import { changesLinks, changesNodes, faultsNeed, hitsByAgent } from "../../components/workload/run-spec.ts";
+import {
+  changesLinks,
+  changesNodes,
+  faultsNeed,
+  hitsByAgent,
+  holdsMembers,
+} from "../../components/workload/run-spec.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { versionsOf } from "../../schema/upgrades.ts";
 import { destroyAfterRuns } from "../stages/clean-up/clean-up.ts";
@@ -10,7 +16,7 @@ import type { CommonOptions, Session } from "../terminal/session.ts";
 /** The part of an experiment that is deployed, as a text; the same for those that differ in load and faults alone. */
 export const deploymentOf = ({ experiment }: Pick<LoadedExperiment, "experiment">): string =>
   JSON.stringify([
-    ...[versionsOf(experiment), experiment.observe, changesLinks(experiment)],
+    ...[versionsOf(experiment), experiment.observe, changesLinks(experiment), holdsMembers(experiment)],
     ...[hitsByAgent(experiment), changesNodes(experiment), faultsNeed(experiment, "own-file-system")],
   ]);
 

@@ -5,7 +5,7 @@ import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/fault-definition.ts";
 import { type AwaitedEvent, occurrences } from "../../schema/fault-times.ts";
 import { countOfShare, faultTraits, kindNeeds } from "../../schema/faults.ts";
-import { shapeOf } from "../../schema/link-faults.ts";
+import { linkFaults, shapeOf } from "../../schema/link-faults.ts";
 import { planProfile } from "../../schema/link-profiles.ts";
 import { keepsLogs, logLimitBytes } from "../../schema/log-lines.ts";
 import type { Resizable } from "../../schema/members.ts";
@@ -138,20 +138,21 @@ interface Members {
   readonly resizable: Resizable | undefined;
 }
 
+/** The kinds of faults that the deployment must support. */
+const kindsOf = ({ faults, prepareFor = [] }: Experiment) => [...faults.map(({ kind }) => kind), ...prepareFor];
+
 /** True for experiments that change links between members; they need agents on the nodes. */
-export const changesLinks = ({ network, faults }: Experiment): boolean =>
-  network.links !== undefined || faults.some((fault) => "links" in fault);
+export const changesLinks = (experiment: Experiment): boolean =>
+  experiment.network.links !== undefined || kindsOf(experiment).some((kind) => kind in linkFaults);
 
 /** True if any fault of the experiment has this requirement. */
-export const faultsNeed = ({ faults }: Experiment, need: FaultNeed): boolean =>
-  faults.some(({ kind }) => kindNeeds(kind, need));
+export const faultsNeed = (experiment: Experiment, need: FaultNeed): boolean =>
+  kindsOf(experiment).some((kind) => kindNeeds(kind, need));
 
 /** True if a fault keeps members down, which needs an init container in their pods. */
-export const holdsMembers = ({ faults }: Experiment): boolean =>
-  faults.some((fault) => {
-    const { isReplaced, startsLate } = faultTraits[fault.kind];
-    return startsLate || (isReplaced && "for" in fault && fault.for !== undefined);
-  });
+export const holdsMembers = (experiment: Experiment): boolean =>
+  kindsOf(experiment).some((kind) => faultTraits[kind].startsLate) ||
+  experiment.faults.some((fault) => faultTraits[fault.kind].isReplaced && "for" in fault && fault.for !== undefined);
 
 /** True if the experiment has member faults that the agents on the nodes inject. */
 export const hitsByAgent = (experiment: Experiment): boolean => faultsNeed(experiment, "agents");

@@ -20,12 +20,14 @@ export const breakSchema = z.strictObject({
     .prefault("20m")
     .meta({ description: "Time budget for the whole search.", examples: ["20m"] }),
   recover: durationSchema({ min: "5s", max: "10m" })
-    .prefault("15s")
+    .optional()
     .meta({
-      description: "The network must be serving again within this time after the last fault ends.",
+      description:
+        "The network must be serving again within this time after the last fault ends. Default: 15s, or `chain.settle` for a blockchain.",
       examples: ["15s"],
     }),
 });
+export const defaultRecoverMs = 15_000;
 export type Break = z.output<typeof breakSchema>;
 
 /** Something that broke in a run. Times here and below are ms after the measure phase began. */
@@ -47,6 +49,8 @@ const actedSchema = z.strictObject({
   atMs: z.number().nullable(),
   /** When members and links were as before; null where that was not seen. */
   backMs: z.number().nullable(),
+  /** How long crashed members were kept down. */
+  downMs: z.number().optional(),
   /** When another leader was seen. */
   leaderMs: z.number().nullable(),
 });

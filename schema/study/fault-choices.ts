@@ -1,3 +1,4 @@
+import { checkersOf } from "../../checkers/index.ts";
 import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems } from "../experiment-problems.ts";
@@ -7,6 +8,7 @@ import { yamlText } from "../fix-text.ts";
 import { isNode, type JsonSchema, nodesAt, writtenJsonSchema } from "../json-schema.ts";
 import { linkFaultKinds } from "../link-faults.ts";
 import { type AnySystem, systemOf } from "../systems/index.ts";
+import { twinPartitions } from "./twin-partitions.ts";
 
 /** A fault as it is written in an experiment, without the fields for its time. */
 export type WrittenFault = { readonly kind: WrittenFaultKind } & Readonly<Record<string, unknown>>;
@@ -16,8 +18,12 @@ export interface FaultChoice {
   /** Unique within a search, for example `kill leader`. */
   readonly name: string;
   readonly fault: WrittenFault;
-  /** The fault requires a duration. The search gives none to other faults, so their members restart at once. */
+  /** The fault requires a duration. */
   readonly lasts: boolean;
+  /** The search sometimes keeps the members down for a while. Otherwise they restart at once. */
+  readonly mayLast?: boolean;
+  /** The durations to try, if the usual ones are too short. */
+  readonly lengthsMs?: readonly number[];
   /** The targeted members lose their data and must recover it from the other members. */
   readonly forgets: boolean;
   /** Lower ranks are tried first: faults that make a member unavailable, and faults on a leader. */
@@ -29,9 +35,13 @@ interface Place {
   readonly name: string;
   readonly rank: number;
   readonly fields: Readonly<Record<string, unknown>>;
-  /** Number of targeted members; 0 for links. */
-  readonly members: number;
+  /** The network can survive if these members lose their data. */
+  readonly mayForget?: boolean;
+  readonly separatesTwins?: boolean;
 }
+
+/** Each side of a partition needs time to finalize a block of its own. */
+const twinLengthsMs = [15_000, 10_000, 30_000];
 
 /**
  * Lists the faults of these kinds that are valid for a network. Each field is tried with the examples in its schema.
@@ -46,30 +56,31 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   ]);
   const places = { target: targetsOf(experiment, system), links: linksOf(experiment, system) };
   const isKept = keepsData(experiment, system);
-  const usual = [...system.faults, ...linkFaultKinds].filter((kind) => !faultTraits[kind].search.isOptIn);
+  const usual = [...system.faults, ...linkFaultKinds].filter(
+    (kind) => !faultTraits[kind].search.isOptIn || (faultTraits[kind].startsLate && system.hasBlocks),
+  );
   return (kinds ?? usual).flatMap((kind) => {
     const { fields, required } = fieldsOf(nodes, kind);
-    const { erases, search, startsLate } = faultTraits[kind];
-    const forgets = erases === "volumes" || (erases === "memory" && !isKept);
-    const minority = Math.max(1, Math.floor((system.members(experiment.network) - 1) / 2));
-    const found = places["target" in fields ? "target" : "links"]
-      .filter(({ members }) => !forgets || members <= minority) // A majority must keep the data.
+    const { erases, search, startsLate = false, canLoseData } = faultTraits[kind];
+    const forgets = startsLate || erases === "volumes" || (erases === "memory" && !isKept);
+    const lasts = required.includes("for");
+    const found = (startsLate ? [latePlace(experiment, system)] : places["target" in fields ? "target" : "links"])
+      .filter(({ mayForget, separatesTwins }) => (!forgets || mayForget) && (!separatesTwins || canLoseData))
       .flatMap((place) =>
         strengths(fields).map(({ name, own }): FaultChoice => {
           const fault = { kind, ...place.fields, ...own };
           return {
             name: [kind, place.name, name].filter((part) => part !== "").join(" "),
-            ...{ fault, forgets, lasts: required.includes("for") },
+            ...{ fault, forgets, lasts },
+            ...(!lasts && "for" in fields && system.hasBlocks && { mayLast: true }),
+            ...(place.separatesTwins && { lengthsMs: twinLengthsMs }),
             rank: place.rank + search.rank,
           };
         }),
       )
-      .filter(
-        (choice) =>
-          !startsLate && allows(experiment, [{ at: "5s", ...(choice.lasts && { for: "5s" }), ...choice.fault }]),
-      );
+      .filter(({ fault }) => allows(experiment, [{ at: "5s", ...(lasts && { for: "5s" }), ...fault }]));
     if (found.length > 0 || kinds === undefined) return found;
-    const rule = `${startsLate ? "the search" : "this network"} does not support the fault ${kind}.`;
+    const rule = `this network does not support the fault ${kind}.`;
     throw new InputError([{ path: "break.with", rule, fix: `Leave ${kind} out.` }]);
   });
 }
@@ -120,26 +131,46 @@ function targetsOf({ network }: Experiment, system: AnySystem): Place[] {
   const members = system.members(network);
   const majority = Math.floor(members / 2) + 1;
   const first = (count: number): number[] => Array.from({ length: count }, (_, ordinal) => ordinal);
+  const hasTwins = Boolean(system.validators?.twins.length);
   return [
-    ...rolesOf(network, system).map((role, rank) => {
-      return { name: role, rank: 2 * rank, members: 1, fields: { target: { role, count: 1 } } };
+    // A validator that forgets its votes is Byzantine. Together with twins, it could fork a correct chain.
+    ...(hasTwins ? ["honest", "twin"] : rolesOf(network, system)).map((role, rank) => {
+      return { name: role, rank: 2 * rank, mayForget: role !== "honest", fields: { target: { role, count: 1 } } };
+    }),
+    ...(system.validators && system.hasBlocks ? ["under 1/3", "over 1/3"] : []).map((weight) => {
+      return { name: `${weight} of the weight`, rank: 2, fields: { target: { weight } } };
     }),
     ...[...new Set([majority, members])]
       .filter((count) => count > 1)
       .map((count) => {
         const name = count === members ? "all members" : `${count} of ${members} members`;
-        return { name, rank: 3, members: count, fields: { target: { ordinals: first(count) } } };
+        return { name, rank: 3, fields: { target: { ordinals: first(count) } } };
       }),
   ];
+}
+
+function latePlace({ network }: Experiment, { validators, members }: AnySystem): Place {
+  const target = validators?.twins.length ? { role: "twin" } : { ordinals: [members(network) - 1] };
+  return { name: `${target.role ?? "last member"} late`, rank: 0, mayForget: true, fields: { target } };
+}
+
+function twinPlaces({ validators }: AnySystem): Place[] {
+  if (!validators?.twins.length) return [];
+  const others = twinPartitions(validators).map((sides, position) => ({
+    ...{ name: sides.join(" | "), rank: position / 4 },
+    fields: { links: { between: sides.map((ordinals) => ({ ordinals })) } },
+  }));
+  const places = [{ name: "twins", rank: -2, fields: { links: "twins" } }, ...others];
+  return places.map((place) => ({ ...place, separatesTwins: true }));
 }
 
 function linksOf({ network }: Experiment, system: AnySystem): Place[] {
   const roles = rolesOf(network, system);
   const [role = "member"] = roles;
   const one = { role, count: 1 };
-  const place = (name: string, rank: number, links: unknown): Place => ({ name, rank, members: 0, fields: { links } });
+  const place = (name: string, rank: number, links: unknown): Place => ({ name, rank, fields: { links } });
   return [
-    ...(system.validators?.twins.length ? [place("twins", -2, "twins")] : []),
+    ...twinPlaces(system),
     ...roles.map((own, rank) => place(own, 2 * rank, { isolate: { role: own, count: 1 } })),
     place("halves", 2, "halves"),
     place(`from ${role}`, 3, { from: one, to: "others" }),
@@ -154,4 +185,11 @@ function linksOf({ network }: Experiment, system: AnySystem): Place[] {
 function rolesOf(network: Experiment["network"], system: AnySystem): string[] {
   const holders = system.holders(network);
   return system.roles.filter((role) => (holders[role] ?? 0) > 0);
+}
+
+/** Returns how the search detects that a network makes no progress, if one of its checkers observes progress. */
+export function stallOf(experiment: Experiment) {
+  const system = systemOf(experiment.network);
+  const [stall] = checkersOf(system).flatMap((checker) => checker.stall ?? []);
+  return stall && { ...stall, waitMs: stall.waitMs(experiment, system) };
 }

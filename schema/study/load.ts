@@ -11,8 +11,8 @@ import { placed } from "../positions.ts";
 import { readTextFile } from "../text-file.ts";
 import { decodeText } from "../yaml-text.ts";
 import { type Path, parseOptions, problemsOf } from "../zod-issues.ts";
-import type { Break } from "./break.ts";
-import { type FaultChoice, faultChoices } from "./fault-choices.ts";
+import { type Break, defaultRecoverMs } from "./break.ts";
+import { type FaultChoice, faultChoices, stallOf } from "./fault-choices.ts";
 import { type SearchRange, searchRange } from "./quantities.ts";
 import { combinationsOf, type Settings, settingsText } from "./record.ts";
 import { type Study, studySchema } from "./study.ts";
@@ -23,7 +23,10 @@ export interface StudyPoint {
   readonly loaded: LoadedExperiment;
 }
 
-export type FaultSearchRange = Omit<Break, "with"> & { readonly choices: readonly FaultChoice[] };
+export type FaultSearchRange = Omit<Break, "with"> & {
+  readonly recover: number;
+  readonly choices: readonly FaultChoice[];
+};
 
 /** A study whose every combination is a valid experiment. */
 export interface LoadedStudy {
@@ -98,8 +101,8 @@ export async function loadStudy(file: string, changes: Changes = {}): Promise<Lo
   };
 }
 
-/** Searches for faults of other versions chose other runs, so that they cannot go on. */
-const searchVersion = 2;
+/** A search is resumed by replaying its choices, so one that another version of the algorithm began starts again. */
+const searchVersion = 3;
 
 function faultsToTry(
   { with: kinds, ...range }: Break,
@@ -107,7 +110,8 @@ function faultsToTry(
   document: YamlDocument,
 ): FaultSearchRange {
   try {
-    return { ...range, choices: faultChoices(base.experiment, kinds) };
+    const recover = range.recover ?? stallOf(base.experiment)?.waitMs ?? defaultRecoverMs;
+    return { ...range, recover, choices: faultChoices(base.experiment, kinds) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     throw new InputError(error.problems.map((problem) => placed(problem, document.locate)));

@@ -101,7 +101,7 @@ test("a fork is shown as its branches", async () => {
     head: Math.min(heightAt(ms), member < 2 ? 1_000 : 10),
     ...(member > 1 && { branch: { name: "other", from: 9 } }),
   }));
-  expect(violations.map(({ kind }) => kind)).toEqual(["forked-chain", "stuck-member"]);
+  expect(violations.map(({ kind }) => kind)).toEqual(["forked-chain"]);
   expect(violations[0]).toMatchObject({
     cause:
       "the chain forked at height 9: member-0 and member-1 finalized block main-9, but member-2 and member-3 finalized block other-9",
@@ -238,4 +238,12 @@ describe("no verdict", () => {
     expect(metrics.lost_transactions).toBe(0);
     expect(texts(unknown)).toContain("1 acknowledged transaction may or may not be in the final chain");
   });
+});
+
+test("the wait after the load ends as soon as two final blocks conflict", async () => {
+  const chain = plainChain();
+  chain.view = (member, ms) =>
+    member < 2 ? { head: chain.heightAt(ms) } : { head: Math.min(10, chain.heightAt(ms)), branch: { name: "b", from: 9 } };
+  const { progress } = await judgeSimulated(chain);
+  expect(progress?.untilMs).toBeLessThan(loadToMs + 1_000);
 });

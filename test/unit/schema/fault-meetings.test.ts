@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadExperiment } from "../../../schema/load.ts";
-import { allows, faultChoices } from "../../../schema/study/fault-choices.ts";
+import { allows } from "../../../schema/study/fault-choices.ts";
 
 const target = { ordinals: [0] };
 const disk = { at: "5s", for: "10s", kind: "disk", sync: "100ms", target };
@@ -39,11 +39,9 @@ test.each([
   await load(first, { at: "23s", kind: "kill", target });
 });
 
-test("the search neither composes faults, nor keeps members down, nor starts them late", async () => {
+test("the search does not compose faults", async () => {
   const { experiment } = await load();
   expect(allows(experiment, [disk, { at: "9s", kind: "kill", target }])).toBe(false);
-  expect(faultChoices(experiment, ["kill", "power", "wipe"]).filter(({ lasts }) => lasts)).toEqual([]);
-  expect(() => faultChoices(experiment, ["start"])).toThrow("the search does not support the fault start");
 });
 
 test("a fault that a crash has ended no longer blocks its member", async () => {

@@ -1,0 +1,7 @@
+# Can two Byzantine validators out of four fork CometBFT? The search finds the partition without being given a schedule.
+# With one twin it finds no fork: --set 'network.twins.of=[0]'.
+schema: orrery/study/v1
+experiment: cometbft.yaml
+set:
+  network.twins: { of: [0, 1], share: [config/priv_validator_key.json] }
+break: { for: 10m }

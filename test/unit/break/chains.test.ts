@@ -1,0 +1,120 @@
+import { describe, expect, test } from "vitest";
+import { frameOf, objectivesFor } from "../../../analysis/break/frame.ts";
+import { type Schedule, settingsOf, writtenFault } from "../../../analysis/break/schedule.ts";
+import { FaultSearch } from "../../../analysis/break/search.ts";
+import { seenIn } from "../../../analysis/break/seen.ts";
+import { deploymentOf } from "../../../cli/studies/stack-runs.ts";
+import { loadExperiment } from "../../../schema/load.ts";
+import { allows, faultChoices } from "../../../schema/study/fault-choices.ts";
+import { twinPartitions } from "../../../schema/study/twin-partitions.ts";
+import { SimulatedFaults, type Weakness } from "../../support/simulated-faults.ts";
+import { analysed } from "../analysis/run.ts";
+
+const load = (settings: Record<string, string> = {}) => loadExperiment("examples/cometbft.yaml", settings);
+const withTwins = (of: string) => ({ "network.twins": `{of: ${of}, share: [config/priv_validator_key.json]}` });
+
+async function search(settings: Record<string, string>, weaknesses: Record<string, Weakness>, minutes: number) {
+  const { experiment } = await load(settings);
+  const choices = faultChoices(experiment);
+  const found = new FaultSearch({
+    ...{ seed: 1, choices, atOnce: 2, recoverMs: 15_000, forMs: minutes * 60_000 },
+    allows: (faults) =>
+      allows(
+        experiment,
+        faults.map((fault) => writtenFault(fault)),
+      ),
+  });
+  const network = new SimulatedFaults(weaknesses, 1);
+  for (let next = found.next; next !== undefined; next = found.next) found.add(network.make(next));
+  return {
+    found,
+    schedules: found.experience.runs.map(({ schedule }) => schedule),
+    frame: frameOf(experiment, choices),
+  };
+}
+
+describe("partitions of twins", () => {
+  const texts = (weights: number[], twins: number[]) =>
+    twinPartitions({ weights, twins }).map((one) => one.join(" | "));
+
+  test("equivalent ones are listed once, the most dangerous first", () => {
+    expect(texts([1, 1, 1, 1], [0])).toEqual(["0,1,2,3 | 4"]);
+    expect(texts([1, 1, 1, 1], [0, 1])).toEqual(["0,1,2,3 | 4,5", "0,1,2,5 | 3,4", "0,1,5 | 2,3,4", "0,1,2,3,5 | 4"]);
+  });
+
+  test("members of different weight are not interchangeable", () => {
+    expect(texts([1, 1, 1, 2], [0])).toHaveLength(2);
+  });
+
+  test("a large network with many weights gets a short list", () => {
+    const weights = Array.from({ length: 30 }, (_, ordinal) => ordinal + 1);
+    expect(texts(weights, [0, 1, 2])).toHaveLength(8);
+  });
+});
+
+test("the first run separates the twins, and a fork is shortened to that partition", async () => {
+  const fork: Weakness = (faults) =>
+    faults.find(({ name, atMs, backMs }) => name === "partition twins" && backMs - atMs > 7_000)?.atMs;
+  const { found } = await search(withTwins("[0, 1]"), { "forked-chain": fork }, 10);
+  expect(found.experience.runs[0]?.seen.broken).toHaveLength(1);
+  expect(found.findings.get("forked-chain")?.schedule.faults.map((fault) => writtenFault(fault))).toEqual([
+    { at: "4s", for: "10s", kind: "partition", links: "twins" },
+  ]);
+});
+
+test("a chain gets downtimes and late starts, all on one deployment", async () => {
+  const { schedules, frame } = await search({}, {}, 30);
+  const faults = schedules.flatMap(({ faults }) => faults.map((fault, place) => ({ ...writtenFault(fault), place })));
+  const kills = faults.filter(({ kind }) => kind === "kill");
+  expect(new Set(kills.map((kill) => "for" in kill))).toEqual(new Set([true, false]));
+  expect(new Set(faults.filter(({ kind }) => kind === "start").map(({ place }) => place))).toEqual(new Set([0]));
+  const empty: Schedule = { faults: [], measureMs: 20_000, load: 1 };
+  const experiments = await Promise.all([empty, ...schedules].map((schedule) => load(settingsOf(schedule, frame))));
+  expect(new Set(experiments.map(deploymentOf)).size).toBe(1);
+});
+
+test("a downtime that a failure does not need is removed", async () => {
+  const crash: Weakness = (faults) => faults.find(({ kind }) => kind === "kill")?.atMs;
+  const { found } = await search({}, { crash }, 20);
+  expect(found.findings.get("crash")?.schedule.faults).toEqual([
+    expect.not.objectContaining({ forMs: expect.anything() }),
+  ]);
+});
+
+test("beside twins, no honest validator forgets its votes, and the network keeps its size", async () => {
+  const { experiment } = await load(withTwins("[0]"));
+  const forgetting = faultChoices(experiment).filter(({ forgets }) => forgets);
+  expect(forgetting.map(({ name }) => name)).toEqual(["start twin late", "wipe twin"]);
+  expect(frameOf(experiment).smaller).toBeUndefined();
+});
+
+describe("a halt after the last fault", async () => {
+  const { experiment } = await load();
+
+  /** Times are seconds after the fault was over. */
+  async function seen(blocks: number[], until: number, recover: number) {
+    const { summary, whole } = await analysed({ measureMs: 20_000 });
+    const backMs = seenIn({ summary, whole }, 5_000).faults[0]?.backMs ?? 0;
+    const at = (seconds: number): number => (whole?.measureFromMs ?? 0) + backMs + seconds * 1_000;
+    const progress = { timesMs: blocks.map(at), untilMs: at(until), text: "no block became final" };
+    const checked = [{ judgement: { progress } }];
+    const { tells, broken } = seenIn({ summary, whole: { ...whole, experiment, checked } as never }, recover * 1_000);
+    return [tells, ...broken.map(({ what }) => what)];
+  }
+
+  test("is a finding even if a mempool acknowledges every operation", async () => {
+    expect(await seen([-2], 70, 60)).toEqual([true, "stalled-chain"]);
+    expect(await seen([-2, 65], 70, 60)).toEqual([true, "stalled-chain"]);
+    expect(objectivesFor("stalled-chain", experiment, 70_000)).toContain("finality_gap");
+  });
+
+  test("is none if it ends in time, or within twice the length of the outage", async () => {
+    expect(await seen([-2, 4], 30, 5)).toEqual([true]);
+    expect(await seen([-4, 7], 30, 5)).toEqual([true]);
+    expect(await seen([-2, 7], 30, 5)).toEqual([true, "stalled-chain"]);
+  });
+
+  test("is inconclusive if the run ended first", async () => {
+    expect(await seen([-2], 30, 60)).toEqual([false]);
+  });
+});
