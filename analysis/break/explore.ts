@@ -38,6 +38,10 @@ const costs = { tried: 1.5, known: 1.5, another: 1, gap: { back: 0, during: 0.5,
 /** A member that starts late is down from the beginning, so its start is the first fault of a run. */
 const startsLate = ({ fault }: FaultChoice): boolean => faultTraits[fault.kind].startsLate === true;
 
+/** Twins that are already separated cannot be separated again in the same way. */
+const canFollow = ({ choice, gap }: Step, before: FaultChoice): boolean =>
+  !startsLate(choice) && !(gap === "during" && choice === before && choice.lengthsMs !== undefined);
+
 const stepName = (before: FaultChoice | undefined, { choice, gap }: Step): string =>
   `${before?.name ?? ""}, ${gap}: ${choice.name}`;
 
@@ -56,7 +60,7 @@ export function drawSchedule(plan: SearchPlan, experience: Experience, random: (
     const steps = plan.choices
       .flatMap((choice) => gaps.map((gap): Step => ({ choice, gap })))
       .filter((step) => !refused.has(`${faults.length} ${stepName(before?.choice, step)}`))
-      .filter((step) => isFair(step, row) && !(startsLate(step.choice) && before !== undefined))
+      .filter((step) => isFair(step, row) && (before === undefined || canFollow(step, before.choice)))
       .map((step) => ({ step, cost: costOf(step, before?.choice, tried) + costs.chance * random() }));
     const next = steps.reduce<(typeof steps)[number] | undefined>(
       (best, one) => (one.cost < (best?.cost ?? Number.POSITIVE_INFINITY) ? one : best),

@@ -46,9 +46,9 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">, 
   };
 }
 
-/** Returns one finding for each kind of violation that a checker reported. */
+/** Returns one finding for each kind of violation that a checker reported and that no objective allows. */
 function violations({ checkers = [] }: Summary): Broken[] {
-  const all = checkers.flatMap((checker) => checker.violations);
+  const all = checkers.flatMap((checker) => checker.violations).filter(({ allowed }) => !allowed);
   const firsts = all.filter(({ kind }, position) => all.findIndex((one) => one.kind === kind) === position);
   return firsts.map(({ kind, at_ms, text }) => ({ what: kind, atMs: at_ms, text }));
 }

@@ -160,7 +160,7 @@ function twinPlaces({ validators }: AnySystem): Place[] {
     ...{ name: sides.join(" | "), rank: position / 4 },
     fields: { links: { between: sides.map((ordinals) => ({ ordinals })) } },
   }));
-  const places = [{ name: "twins", rank: -2, fields: { links: "twins" } }, ...others];
+  const places = [{ name: "twins", rank: -1, fields: { links: "twins" } }, ...others];
   return places.map((place) => ({ ...place, separatesTwins: true }));
 }
 

@@ -35,6 +35,11 @@ test("lost writes and different data are told apart", async () => {
   expect(await brokenIn({ editWorker: durability(missing) })).toEqual(["different-data"]);
 });
 
+test("a violation that an objective allows is no finding", async () => {
+  const editWorker = durability({ lost: 2, examples: [{ key: "w0-1", expected: ["b"], found: null }] });
+  expect(await brokenIn({ editWorker, objectives: [{ metric: "lost_writes", max: 5 }] })).toEqual([]);
+});
+
 test("a member that ends by itself has crashed, unless the machine had no CPU for it", async () => {
   const ends = [{ container: "kv", atMs: startAtMs + 9_000, exitCode: 3, reason: "Error" }];
   const crashed: RunOptions = {
