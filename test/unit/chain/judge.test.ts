@@ -112,7 +112,7 @@ test("a fork is shown as its branches", async () => {
         ["8 (shared)", "main-8", "main-8"],
         ["9", "main-9", "other-9"],
         ["10", "main-10", "other-10"],
-        ["48", "main-48", "–"],
+        ["18", "main-18", "–"],
       ],
     },
   });
