@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { Sample } from "./fixes.ts";
+import type { Edit } from "./errors.ts";
+import { type Finding, Sample } from "./fixes.ts";
 import type { LinkEnd } from "./links.ts";
 
 /** The voting weight of each member, and the members that have a twin. Twin `n` is the pod with the ordinal `weights.length + n`. */
@@ -22,6 +23,18 @@ export const twinsOfSchema = z
   .min(1)
   .max(64)
   .meta({ description: "Ordinals of the members that run twice. Twins get the next free ordinals.", examples: [[0]] });
+
+/**
+ * Finds ordinals in `twins.of` that do not fit the members that vote.
+ *
+ * @param more The edit that adds members to a network that is too small
+ */
+export const twinsOfProblem = (of: readonly number[], members: number, more: Edit): Finding | false =>
+  (new Set(of).size < of.length || of.some((ordinal) => ordinal >= members) || members - of.length < 2) && {
+    path: "network.twins.of",
+    rule: `it must name distinct members from 0 to ${members - 1}, and leave at least two honest members to compare.`,
+    fix: members < 3 ? more : { "network.twins.of": [0] },
+  };
 
 const total = (weights: readonly number[]): number => weights.reduce((sum, weight) => sum + weight, 0);
 

@@ -167,9 +167,9 @@ export const suites = {
   },
   "quorum-variants": {
     level: "all",
-    include: e2e("quorum-kinds", "racecourse"),
+    include: e2e("quorum-kinds", "quorum-twins", "racecourse"),
     setup: ["cluster", "browser"],
-    covers: [...system("quorum"), "nodes/quorum", "nodes/ptm", "nodes/racecourse", "examples/quorum.yaml"],
+    covers: [...system("quorum"), "nodes/quorum", "nodes/ptm", "nodes/racecourse", "examples/quorum{,-twins}.yaml"],
   },
   /** Nodes that join, leave and restart. These tests wait for blocks and judge no run. */
   "quorum-nodes": {

@@ -30,8 +30,9 @@ export function judgeTwins(
   const timelineOf = Timeline.of(run.all.chain_twin_heads);
   const { data, texts } = run.all.chain_twin_blocks;
   const whyStalled = ({ pod, ordinal }: Endpoint, atMs: number): string | undefined => {
-    const { state, head } = timelineOf(ordinal).at(atMs);
-    if (state === "silent" || state === "unreadable") return `${pod} did not report its height`;
+    const { state, head, problem } = timelineOf(ordinal).at(atMs);
+    if (state === "silent") return `${pod} did not report its height`;
+    if (state === "unreadable") return `${pod} could not be verified: ${problem}`;
     if (head < heads.at(atMs - slackMs)) return `${pod} was at height ${head} while the chain was at ${heads.at(atMs)}`;
     const row = data.member.findLastIndex(
       (member, one) =>

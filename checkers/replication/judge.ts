@@ -4,6 +4,7 @@ import { splitMetric } from "../../schema/metric-names.ts";
 import { endOfFault } from "../../schema/run.ts";
 import type { Summary } from "../../schema/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import { honestMembers } from "../../schema/validators.ts";
 import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import type { FollowedWrites } from "./read.ts";
 import { replicationSection, replicationTable } from "./section.ts";
@@ -19,7 +20,8 @@ import { doubtsOf } from "./validity.ts";
 import { type Writes, writeMetrics, writesOf } from "./writes.ts";
 
 /** Measures how fast acknowledged writes reached the members. Slow replication is not a violation; objectives set its limits. */
-export function judge(run: AnalyzedRun<FollowedWrites | null>, deadlineMs: number): BuiltInJudgement {
+export function judge({ spec, ...rest }: AnalyzedRun<FollowedWrites | null>, deadlineMs: number): BuiltInJudgement {
+  const run = { ...rest, spec: { ...spec, endpoints: honestMembers(spec.endpoints) } };
   const found = replicationOf(run, deadlineMs);
   const writes = writesOf(run.spec, run.workers, systemOf(run.experiment.network).writes, run.measureFromMs);
   const metrics = { ...replicationMetrics(found, writes), ...writeMetrics(writes) };

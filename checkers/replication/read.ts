@@ -1,4 +1,5 @@
 import { type Integers, readTable } from "../../analysis/results/columns.ts";
+import { honestMembers } from "../../schema/validators.ts";
 import type { WorkerFiles } from "../checker.ts";
 import { replicationColumns } from "./columns.ts";
 
@@ -26,7 +27,7 @@ export interface FollowedWrite {
 export async function readFollowedWrites({ spec, result, read }: WorkerFiles): Promise<FollowedWrites | null> {
   if (spec.replication === undefined) return null;
   const { deadlineMs } = spec.replication;
-  const members = spec.endpoints.map(({ ordinal }) => ordinal);
+  const members = honestMembers(spec.endpoints).map(({ ordinal }) => ordinal);
   if (result.replication === undefined) {
     await read("worker.json", () =>
       Promise.reject(new Error("it does not say how replication was observed, which the run asked for")),

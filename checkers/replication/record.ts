@@ -1,3 +1,4 @@
+import { honestMembers } from "../../schema/validators.ts";
 import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
 import { ReplicationWatch } from "./watch.ts";
 
@@ -10,7 +11,7 @@ export function record(
   if (observe === undefined) {
     throw new Error(`members of ${spec.system} have no feed; drop observe.replication from the experiment.`);
   }
-  const { endpoints, timeoutMs } = spec;
+  const [endpoints, timeoutMs] = [honestMembers(spec.endpoints), spec.timeoutMs];
   const watch = new ReplicationWatch({ endpoints, timeoutMs, worker: index, deadlineMs }, observe, clock, over);
   return {
     completed: (operation, isMeasured) => watch.completed(operation, isMeasured),

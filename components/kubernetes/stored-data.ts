@@ -26,6 +26,8 @@ export interface StoredData {
    * grow or shrink, but no word may take another's place.
    */
   readonly madeWith: Readonly<Record<string, string>>;
+  /** The values of fields that `madeWith` and the record omit while they are not set. */
+  readonly unrecorded?: DataRecord;
   readonly volumes: readonly SizedVolume[];
   /** The members' program, as `versionText` names it; absent where nobody upgrades it. */
   readonly version?: string;
@@ -143,7 +145,11 @@ export function changesOf(known: DataRecord, wanted: StoredData): DataChange[] {
   const outgrown: Readonly<Record<string, string>> = JSON.parse(known[outgrownKey] ?? "{}");
   const { version = "" } = wanted;
   const newer = outgrown[version];
-  const fields = [...compareData(known, recordOf(wanted)), ...setupChanges(known[setupRecordName], wanted.setup)];
+  const unset = Object.keys(known).length === 0 ? {} : wanted.unrecorded;
+  const fields = [
+    ...compareData({ ...unset, ...known }, recordOf(wanted, unset)),
+    ...setupChanges(known[setupRecordName], wanted.setup),
+  ];
   if (newer === undefined) return fields;
   const [before, after] = [newer, version].map((text) => yamlText(JSON.parse(text).image ?? "the usual image"));
   const reason = `${before} changed the data on the volumes during a run, and ${after} can no longer use it.`;

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { ExperimentOf } from "../../schema/experiment.ts";
+import { podCount } from "../../schema/systems/quorum-network.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { patched } from "../kubernetes/deployed.ts";
 import { labelsOf } from "../kubernetes/labels.ts";
@@ -74,12 +75,12 @@ export function createVolumes(
   namespace: string,
   opts: pulumi.CustomResourceOptions & { readonly parent: pulumi.Resource },
 ): k8s.core.v1.PersistentVolume[] {
-  const { volumes, nodes, storage } = network;
+  const { volumes, storage } = network;
   if (volumes === undefined) return [];
   const labels = labelsOf({ instance, name: "quorum", component: "network" });
   // They were below the network once, and were then left behind with the namespace.
   const aliases = [{ parent: pulumi.createUrn(name, "orrery:quorum:QuorumNetwork", opts.parent) }];
-  return Array.from({ length: nodes }, (_, ordinal) => {
+  return Array.from({ length: podCount(network) }, (_, ordinal) => {
     const own = ownVolume(namespace, ordinal);
     const onHost = { key: "kubernetes.io/hostname", operator: "In", values: [hostOf(volumes, ordinal)] };
     const spec = {

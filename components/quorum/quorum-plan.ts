@@ -1,4 +1,12 @@
-import { hasBootnode, type QuorumSection, usesTessera, validatorsOf } from "../../schema/systems/quorum-network.ts";
+import {
+  hasBootnode,
+  podCount,
+  type QuorumSection,
+  usesTessera,
+  validatorsOf,
+} from "../../schema/systems/quorum-network.ts";
+import { validatorsIn } from "../../schema/systems/quorum-twins.ts";
+import { sidesOf, validatorFields } from "../../schema/validators.ts";
 import type { Deployed } from "../kubernetes/deployed.ts";
 import { memberPublicKey } from "../kubernetes/identity.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
@@ -34,14 +42,17 @@ export type QuorumMember = ReturnType<typeof membersOf>[number];
 
 /** The nodes of a network in a namespace. Kaleido's manifests count their sets from 1, ours count pods from 0. */
 export function membersOf(network: QuorumSection, namespace: string) {
-  const validators = validatorsOf(network);
-  return Array.from({ length: network.nodes }, (_, ordinal) => {
+  const validators = validatorsIn(network);
+  const [, secondSide] = sidesOf(validators);
+  return Array.from({ length: podCount(network) }, (_, ordinal) => {
     const [set, pod] =
       network.layout === "one-set"
         ? [setName, `${setName}-${ordinal}`]
         : [`node-set-${ordinal + 1}`, `node-set-${ordinal + 1}-0`];
     const host = `${pod}.${setName}.${namespace}.svc.cluster.local`;
-    return { ordinal, set, pod, host, validator: ordinal < validators };
+    const { twin } = validatorFields(ordinal, validators);
+    const side = network.twins && (secondSide.includes(ordinal) ? 1 : 0);
+    return { ordinal, set, pod, host, validator: twin !== undefined || ordinal < validatorsOf(network), twin, side };
   });
 }
 
@@ -54,14 +65,14 @@ export function documentsOf(network: QuorumSection, namespace: string, keys: Gro
   const { p2p, raft, rpc, ws, metrics, discovery: port } = ports;
   const members = membersOf(network, namespace).map((member) => ({
     ...member,
-    ...identityOf(keys.node, "node", member.ordinal),
+    ...identityOf(keys.node, "node", Math.min(member.ordinal, member.twin ?? member.ordinal)),
     managerKey: memberPublicKey(keys.ptm, "ptm", member.ordinal),
   }));
   const accounts = [
     ...identitiesOf(keys.account, "account", network.accounts),
     ...identitiesOf(keys.racecourse, "racecourse", racecourseAccounts(network)),
   ].map(({ address }) => address);
-  const validators = members.filter(({ validator }) => validator).map(({ address }) => address);
+  const validators = members.slice(0, validatorsOf(network)).map(({ address }) => address);
   const { publicKey } = identityOf(keys.bootnode, "bootnode", 0);
   const bootnode = { host: `${bootnodeService}.${namespace}.svc.cluster.local`, port, publicKey };
   const peers = members.map((member) => {
@@ -160,8 +171,8 @@ function madeAs(deployed: Deployed, network: QuorumSection, seed: number): Recor
  * @param pulls true where images of public registries can run
  */
 export function quorumData(network: QuorumSection, seed: number, pulls: boolean): StoredData {
-  const { layout, nodes, privacy, storage, volumes } = network;
-  const ordinals = Array.from({ length: nodes }, (_, ordinal) => ordinal);
+  const { layout, nodes, privacy, storage, twins, volumes } = network;
+  const ordinals = Array.from({ length: podCount(network) }, (_, ordinal) => ordinal);
   const hosts =
     volumes === undefined ? [] : ordinals.map((node) => [`network.volumes.hosts.${node}`, hostOf(volumes, node)]);
   const claims =
@@ -173,7 +184,14 @@ export function quorumData(network: QuorumSection, seed: number, pulls: boolean)
       "network.layout": layout,
       "network.volumes.path": volumes?.path ?? "none",
       ...Object.fromEntries(hosts),
+      // These fields decide the ordinals and sides of twins, and a running node would stay connected to the wrong copy.
+      ...(twins && {
+        "network.twins": JSON.stringify(twins),
+        "network.nodes": String(nodes),
+        "network.validators": String(validatorsOf(network)),
+      }),
     },
+    unrecorded: { "network.twins": "none" },
     volumes: claims.map((claim) => ({ field: "network.storage", bytes: storage, ...claim })),
     foundIn: (deployed) => madeAs(deployed, network, seed),
   };

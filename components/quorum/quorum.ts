@@ -8,6 +8,8 @@ import {
   usesTessera,
   validatorsOf,
 } from "../../schema/systems/quorum-network.ts";
+import { validatorsIn } from "../../schema/systems/quorum-twins.ts";
+import { validatorFields } from "../../schema/validators.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 import { nothingDeployed } from "../kubernetes/deployed.ts";
 import { groupKey } from "../kubernetes/identity.ts";
@@ -137,18 +139,19 @@ function keysOf({ experiment: { network, seed }, rootSecret }: NetworkArgs<"quor
   return keysBy((group) => pulumi.secret(root.apply((secret) => groupKey(secret, "quorum", group))));
 }
 
-const endpointsOf = ({ consensus, privacy }: QuorumSection, { members }: Documents) =>
+const endpointsOf = (network: QuorumSection, { members }: Documents) =>
   members.map((member) => ({
     group: member.validator ? "validator" : "observer",
     ordinal: member.ordinal,
     pod: member.pod,
     url: `http://${member.host}:${ports.rpc}`,
+    ...validatorFields(member.ordinal, validatorsIn(network)),
     attributes: {
       ws: `ws://${member.host}:${ports.ws}`,
       address: member.address,
-      enode: enodeOf(consensus, member),
-      consensus,
-      ...(privacy !== "none" && {
+      enode: enodeOf(network.consensus, member),
+      consensus: network.consensus,
+      ...(network.privacy !== "none" && {
         ptm: Buffer.from(member.managerKey, "hex").toString("base64"),
         ptmUrl: `http://${member.host}:${ports.ptmClient}`,
       }),

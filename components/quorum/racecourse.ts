@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { racecoursePage as page, type RacecourseSection } from "../../schema/systems/quorum-racecourse.ts";
+import { honestMembers } from "../../schema/validators.ts";
 import { notAwaited } from "../kubernetes/await.ts";
 import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
@@ -51,7 +52,9 @@ export function createRacecourse(scope: Scope, web: RacecourseSection): k8s.apps
     name: page.name,
     image: args.target.images("racecourse"),
     env: variables({
-      RACECOURSE_NODES: members.map(({ host }) => `http://${host}:${ports.rpc}`).join(" "),
+      RACECOURSE_NODES: honestMembers(members)
+        .map(({ host }) => `http://${host}:${ports.rpc}`)
+        .join(" "),
       RACECOURSE_KEY_FILE: `${accountsPath}/group-key`,
       RACECOURSE_PLAYERS: String(web.players),
       RACECOURSE_HTTP_PORT: String(page.port),

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { type Finding, found } from "../fixes.ts";
-import { twinsOfSchema, type Validators, weightsSchema } from "../validators.ts";
+import { twinsOfProblem, twinsOfSchema, type Validators, weightsSchema } from "../validators.ts";
 
 export const twinsSchema = z
   .strictObject({
@@ -44,8 +44,6 @@ interface Section extends z.output<typeof validatorsSchema> {
 
 /** Finds weights and twins that do not fit the members, or that could have no effect. */
 export function twinProblems({ replicas, weights, twins, setup, chain }: Section): Finding[] {
-  const { of = [] } = twins ?? {};
-  const isValid = new Set(of).size === of.length && of.every((ordinal) => ordinal < replicas);
   return found(
     weights !== undefined &&
       (weights.length !== replicas || weights.every((weight) => weight === 0)) && {
@@ -53,12 +51,7 @@ export function twinProblems({ replicas, weights, twins, setup, chain }: Section
         rule: `it needs one weight for each of the ${replicas} members, and they cannot all be 0.`,
         fix: { "network.weights": Array.from({ length: replicas }, () => 1) },
       },
-    twins !== undefined &&
-      (!isValid || replicas - of.length < 2) && {
-        path: "network.twins.of",
-        rule: `it must name distinct members from 0 to ${replicas - 1}, and leave at least two honest members to compare.`,
-        fix: replicas < 3 ? { "network.replicas": 4 } : { "network.twins.of": [0] },
-      },
+    twins !== undefined && twinsOfProblem(twins.of, replicas, { "network.replicas": 4 }),
     twins !== undefined &&
       (setup === undefined || chain === undefined) && {
         path: "network.twins",

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { networkLinks } from "../link-profiles.ts";
 import { cpuSchema, durationSchema, sizeSchema } from "../units.ts";
+import { twinsOfSchema } from "../validators.ts";
 import { depthSchema, settleSchema } from "./custom-chain.ts";
 import { racecourseSchema } from "./quorum-racecourse.ts";
 import { nodeSelectorTerms } from "./system.ts";
@@ -60,9 +61,17 @@ export const quorumNetwork = z
         "Number of nodes that produce blocks, counted from the first node; the others are observers. Default: all nodes. Additional validators are voted in.",
       unit: "pods",
     }),
+    twins: z
+      .strictObject({ of: twinsOfSchema })
+      .optional()
+      .meta({
+        description:
+          "Runs validators twice with the same key, which makes them Byzantine. Only the other nodes are judged. Not with raft, private transactions or a bootnode.",
+        examples: [{ of: [0] }],
+      }),
     bootnode: z.boolean().optional().meta({
       description:
-        "Deploy a bootnode for peer discovery. Enabled by default, except with raft (whose nodes have a static peer list) unless `addresses` includes the bootnode.",
+        "Deploy a bootnode for peer discovery. Enabled by default, except with twins, and with raft (whose nodes have a static peer list) unless `addresses` includes the bootnode.",
     }),
     privacy: z.enum(privacies).default("none").meta({
       description: "Enables private transactions and selects the interface of the transaction managers.",
@@ -188,8 +197,11 @@ export const usesTessera = (
 ): boolean => privacy === "tessera" && (manager === "tessera" || (manager === "auto" && pulls));
 
 /** True when there is a bootnode. Raft lists its nodes and asks nobody, so it has one only if an address names it. */
-export const hasBootnode = ({ bootnode, consensus, addresses }: QuorumSection): boolean =>
-  bootnode ?? (consensus !== "raft" || addresses.bootnode !== undefined);
+export const hasBootnode = ({ bootnode, consensus, addresses, twins }: QuorumSection): boolean =>
+  bootnode ?? (twins === undefined && (consensus !== "raft" || addresses.bootnode !== undefined));
+
+/** Returns the number of nodes, including twins. */
+export const podCount = ({ nodes, twins }: QuorumSection): number => nodes + (twins?.of.length ?? 0);
 
 /** Nodes that make blocks. */
 export const validatorsOf = ({ nodes, validators }: Pick<QuorumSection, "nodes" | "validators">): number =>

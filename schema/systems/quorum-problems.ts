@@ -11,6 +11,7 @@ import {
   validatorsOf,
 } from "./quorum-network.ts";
 import { racecourseProblems } from "./quorum-racecourse.ts";
+import { twinProblems } from "./quorum-twins.ts";
 import type { Load } from "./system.ts";
 
 /** Operations that are transactions. */
@@ -118,6 +119,7 @@ export function networkProblems(section: Network): Finding[] {
         },
     ),
     ...addressProblems(section),
+    ...twinProblems(section),
     ...racecourseProblems(section.racecourse),
   ];
 }
@@ -130,7 +132,7 @@ function addressProblems(section: Network): Finding[] {
       !hasBootnode(section) && {
         path: "network.addresses.bootnode",
         rule: "there is no bootnode to assign an address to.",
-        fix: [{ "network.addresses.bootnode": null }, { "network.bootnode": true }],
+        fix: [{ "network.addresses.bootnode": null }, ...(section.twins ? [] : [{ "network.bootnode": true }])],
       },
     bootnode !== undefined &&
       hasBootnode(section) &&

@@ -3,10 +3,11 @@ import { usualFaults, volumeFaults } from "../faults.ts";
 import { referenceLimitMs } from "../run.ts";
 import { sizeSchema } from "../units.ts";
 import { changeProblems } from "./quorum-changes.ts";
-import { type QuorumSection, quorumNetwork, usesTessera, validatorsOf } from "./quorum-network.ts";
+import { podCount, type QuorumSection, quorumNetwork, usesTessera, validatorsOf } from "./quorum-network.ts";
 import { faultProblems, loadProblems, networkProblems, quorumWarnings, quorumWrites } from "./quorum-problems.ts";
 import { racecoursePage } from "./quorum-racecourse.ts";
 import { quorumSeries } from "./quorum-series.ts";
+import { validatorsIn } from "./quorum-twins.ts";
 import { defineSystem } from "./system.ts";
 
 const referenceSchema = z
@@ -25,15 +26,19 @@ const referenceSchema = z
       "Before the load, one worker sends transfers as fast as the nodes accept them, alternating with a raw sender of pre-signed transfers. Produces the metrics reference_ratio and reference_rate.",
   });
 
+const operations = ["transfer", "contract_call", "contract_read", "private_transfer", "deploy"] as const;
+
 /** A chain of blocks that nodes agree on, with private transactions and a web app if asked for. */
 export const quorum = defineSystem({
   system: "quorum",
   title: "Quorum network",
   roles: ["validator", "observer", "minter", "verifier"],
-  operations: ["transfer", "contract_call", "contract_read", "private_transfer", "deploy"],
+  operations,
   writes: quorumWrites,
   judged: { lost_writes: ["contract_call"] },
   hasBlocks: true,
+  validators: { weights: [], twins: [] },
+  described: (section) => ({ operations, writes: quorumWrites, validators: validatorsIn(section) }),
   // A minority of k Clique signers seals at most k blocks of difficulty 2, which outweigh at most 2k blocks of the others.
   finality: (section) => {
     const depth = section.chain?.final?.depth ?? (section.consensus === "clique" ? validatorsOf(section) : 0);
@@ -71,7 +76,7 @@ export const quorum = defineSystem({
   timeAroundLoad: ({ reference }) => ({ beforeMs: reference === undefined ? 0 : referenceLimitMs, afterMs: 0 }),
   series: quorumSeries,
   pages: [racecoursePage],
-  members: ({ nodes }) => nodes,
+  members: podCount,
   holders: holdersOf,
   cpuLimit: ({ cpu }) => cpu * 10,
   images: (section, pulls) => [
@@ -92,5 +97,5 @@ function holdersOf(section: QuorumSection): Readonly<Record<string, number>> {
   const validators = validatorsOf(section);
   return consensus === "raft"
     ? { minter: 1, verifier: nodes - 1 }
-    : { validator: validators, observer: nodes - validators };
+    : { validator: validators + podCount(section) - nodes, observer: nodes - validators };
 }

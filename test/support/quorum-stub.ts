@@ -168,6 +168,8 @@ export class StubNode {
   readonly moods: Mood[] = [];
   /** Methods that were called, over HTTP. */
   readonly calls: string[] = [];
+  /** Fixed results by method. */
+  readonly results: Record<string, unknown> = {};
   /** Says nothing, and keeps its connections. */
   paused = false;
   readonly #chain: StubChain;
@@ -276,7 +278,7 @@ export class StubNode {
 
   #answer(method: string, params: readonly never[], mood?: Mood): Record<string, unknown> {
     try {
-      return { result: this.#result(method, params, mood) };
+      return { result: this.results[method] ?? this.#result(method, params, mood) };
     } catch (error) {
       return { error: { code: -32000, message: (error as Error).message } };
     }

@@ -1,5 +1,9 @@
-import type { BlockReader } from "../core/connector.ts";
+import type { Endpoint } from "../../schema/run.ts";
+import { type BlockReader, UnreadableAnswer } from "../core/connector.ts";
 import { describedBlocks } from "../custom/blocks.ts";
+import { NodeRpc } from "./rpc.ts";
+
+const limitMs = 5_000;
 
 const call = (method: string, ...params: readonly unknown[]) => ({
   post: "/",
@@ -8,8 +12,8 @@ const call = (method: string, ...params: readonly unknown[]) => ({
 });
 
 /** Reads the chain through Ethereum's JSON-RPC API. The run specification has the depth at which blocks are final. */
-export const blocks = (): BlockReader =>
-  describedBlocks(
+export function blocks(): BlockReader {
+  const reader = describedBlocks(
     {
       head: { ...call("eth_blockNumber"), height: "json.result" },
       block: {
@@ -21,3 +25,29 @@ export const blocks = (): BlockReader =>
     },
     { ports: {} },
   );
+  return {
+    ...reader,
+    head: async (member) => {
+      if (member.twin !== undefined) await requireSigning(member);
+      return await reader.head(member);
+    },
+  };
+}
+
+/**
+ * A copy of a twin that only follows the chain tests nothing, so its height counts only while it signs as the validator. The node
+ * has to report this itself, because a signature in a block does not show which copy made it.
+ */
+async function requireSigning(member: Endpoint): Promise<void> {
+  const { address = "", consensus } = member.attributes ?? {};
+  const isOwn = (other: unknown): boolean => String(other).toLowerCase() === address.toLowerCase();
+  const node = new NodeRpc(member);
+  const [isMining, signer, validators] = await Promise.all([
+    node.call("eth_mining", [], limitMs),
+    node.call("eth_coinbase", [], limitMs),
+    node.call(consensus === "clique" ? "clique_getSigners" : "istanbul_getValidators", [null], limitMs),
+  ]).finally(() => node.close());
+  if (isMining !== true) throw new UnreadableAnswer("it does not sign blocks (eth_mining is false)");
+  if (!isOwn(signer)) throw new UnreadableAnswer(`it signs as ${signer}, not as ${address}`);
+  if (![validators].flat().some(isOwn)) throw new UnreadableAnswer(`${address} is not a validator`);
+}

@@ -86,8 +86,8 @@ func (c *caretaker) connect(ctx context.Context, n *network) error {
 	if err != nil {
 		return err
 	}
-	for _, m := range n.Members {
-		if m.Ordinal == c.settings.ordinal || slices.Contains(connected, m.PublicKey) {
+	for _, m := range n.peersOf(c.settings.ordinal) {
+		if slices.Contains(connected, m.PublicKey) {
 			continue
 		}
 		address, err := lookUp(ctx, m.Host)

@@ -32,6 +32,10 @@ type member struct {
 	PublicKey string         `json:"publicKey"`
 	Address   common.Address `json:"address"`
 	Validator bool           `json:"validator"`
+	// Twin is the ordinal of the other member with the same key, if there is one.
+	Twin *int `json:"twin"`
+	// Side is 0 or 1: the member's side of the partition that separates twins.
+	Side int `json:"side"`
 }
 
 type bootnode struct {

@@ -33,11 +33,15 @@ func runNode(ctx context.Context) error {
 	}
 	caretaker := &caretaker{settings: s, added: map[string]string{}, proposed: map[common.Address]bool{}}
 	serve(variable("QUORUM_LISTEN"), caretaker.ready)
-	key, err := readKey(s.keyFile, nodeGroup, s.ordinal)
+	groupKey, err := readGroupKey(s.keyFile)
 	if err != nil {
 		return err
 	}
 	document, own, err := ownMember(ctx, s)
+	if err != nil {
+		return err
+	}
+	key, err := deriveKey(groupKey, nodeGroup, own.keyOrdinal())
 	if err != nil {
 		return err
 	}
@@ -216,6 +220,9 @@ func gethArgs(ctx context.Context, s *settings, n *network, own *member) ([]stri
 
 // discoveryArgs points geth to the bootnode by address: a name that does not resolve yet would end it.
 func discoveryArgs(ctx context.Context, args []string, n *network) ([]string, error) {
+	if n.hasTwins() {
+		return append(args, "--nodiscover"), nil
+	}
 	if n.Bootnode == nil {
 		return append(args, "--bootnodes", ""), nil
 	}

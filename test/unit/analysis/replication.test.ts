@@ -33,6 +33,22 @@ const spread = (changes: Partial<SimulatedReplication> = {}): SimulatedReplicati
 const nodeOf = (summary: Summary, ordinal: number) => summary.nodes?.find((node) => node.ordinal === ordinal);
 
 describe("time to replicate", () => {
+  test("is measured only at honest members", async () => {
+    const withTwins = (document: object) => {
+      const spec = document as RunSpec;
+      const copies = [3, 4].map((ordinal) => ({
+        ...spec.endpoints[0],
+        ordinal,
+        pod: `kv-${ordinal}`,
+        twin: 7 - ordinal,
+      }));
+      return { ...spec, endpoints: [...spec.endpoints, ...copies] };
+    };
+    const { summary } = await analysed({ replication: spread() }, (folder) => editJson(folder, "spec.json", withTwins));
+    expect(summary.nodes?.map(({ ordinal }) => ordinal)).toEqual([0, 1, 2]);
+    expect(summary.metrics).toMatchObject({ replicated_ratio: 1 });
+  });
+
   test("percentiles to each member, to a majority and to all are those of the injected delays", async () => {
     const { summary } = await analysed({ replication: spread() });
     expect(summary.reasons).toEqual([]);

@@ -7,6 +7,7 @@ import { plainLink } from "../../../schema/links.ts";
 import { defineExperiment } from "../../../schema/load.ts";
 import { runSpecSchema } from "../../../schema/run.ts";
 import { faultChoices } from "../../../schema/study/fault-choices.ts";
+import { UnreadableAnswer } from "../../../workloads/core/connector.ts";
 import { podRecord } from "../../support/conductor-results.ts";
 import { judgeSimulated, plainChain, type SimulatedChain, type View } from "../../support/simulated-chain.ts";
 import { stubSection } from "../../support/stub-chain.ts";
@@ -166,6 +167,14 @@ describe("the judgement", () => {
       "the twin has another chain",
       (member) => (member === 4 ? { branch: { name: "own", from: 0 } } : {}),
       "member-4 had another block",
+    ],
+    [
+      "the twin does not sign",
+      (member) => {
+        if (member === 4) throw new UnreadableAnswer("it does not sign blocks");
+        return {};
+      },
+      "member-4 could not be verified: it does not sign blocks",
     ],
     [
       "the twin returns no block",

@@ -137,6 +137,12 @@ export const mistakes: readonly Mistake[] = [
     "custom",
     { ...twins({ of: [0] }), faults: [{ at: "5s", for: "5s", kind: "partition", links: "alternating-twins" }] },
   ],
+  // systems/quorum-twins.ts
+  ["quorum", { "network.twins": { of: [0] }, "network.validators": 2 }],
+  ["quorum", { "network.twins": { of: [0] }, "network.consensus": "raft" }],
+  ["quorum", { "network.twins": { of: [0] }, "network.privacy": "tessera" }],
+  ["quorum", { "network.twins": { of: [0] }, "network.bootnode": true }],
+  ["quorum", { "network.twins": { of: [0] }, "network.addresses": { bootnode: "10.96.0.100" } }],
   // schema/experiment.ts, units.ts, issues.ts
   ["kv", { schema: "orrery/v9" }],
   ["kv", { name: "Upper" }],
