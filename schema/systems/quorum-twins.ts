@@ -32,7 +32,7 @@ export function twinProblems(section: QuorumSection): Finding[] {
     privacy !== "none" && {
       path: "network.privacy",
       rule: "twins do not support private transactions, because the two copies would have different private states.",
-      fix: [{ "network.privacy": "none" }, withoutTwins],
+      fix: [withoutTwins, "do not use private transactions"],
     },
     bootnode === true && {
       path: "network.bootnode",

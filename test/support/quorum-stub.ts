@@ -248,7 +248,8 @@ export class StubNode {
       return;
     }
     const answers: unknown[] = [];
-    for (const { id, method, params } of JSON.parse(text)) {
+    const body = JSON.parse(text);
+    for (const { id, method, params } of [body].flat()) {
       this.calls.push(method);
       const mood = method === "eth_sendRawTransaction" ? this.moods.shift() : undefined;
       if (mood === "refuse-connection") {
@@ -263,7 +264,7 @@ export class StubNode {
       answers.push({ jsonrpc: "2.0", id, ...answer });
     }
     response.setHeader("content-type", "application/json");
-    response.end(JSON.stringify(answers));
+    response.end(JSON.stringify(Array.isArray(body) ? answers : answers[0]));
   }
 
   #tellStatuses(query: string, response: ServerResponse): void {
