@@ -12,7 +12,7 @@ export function fieldPages(): ReadonlyMap<string, string> {
   const pages = [...rows].map(([name, own]) => {
     const { title, roles } = systems[name];
     const system = withDescribed(systems[name], { operations: { get: { reads: "body" }, put: { writes: true } } });
-    const isDescribed = system !== systems[name];
+    const isDescribed = system.operations !== systems[name].operations;
     return [
       `docs/fields/${name}.md`,
       `${made}

@@ -54,7 +54,7 @@ const linksSchema = (roles: Roles, validators?: Validators) => {
         error: `links are ${linkPatterns.join(", ")}, {isolate: …}, {between: […, …]} or {from: …, to: …}, where an end is {role: ${roles.join(" | ")}}, {ordinals: [0, 2]}, {share: 0.3} or others`,
       },
     )
-    .default("all")
+    .prefault("all")
     .meta({
       description: "The links between members that the fault affects.",
       examples: [{ isolate: { role: roles[0] } }],
