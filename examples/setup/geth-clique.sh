@@ -1,5 +1,6 @@
 #!/bin/sh
 # Writes the genesis and the list of peers to /setup/shared, and a new signer key and node key to /setup/<ordinal>.
+# A twin gets only a node key; `twins.share: [keystore, signer]` adds the signer of its member.
 set -eu
 geth() { command geth --verbosity 1 --cache 16 "$@"; }
 address() { grep -o '"address":"[0-9a-f]*' "$1"/keystore/* | cut -d '"' -f 4; }
@@ -31,16 +32,19 @@ cat >/setup/shared/genesis.json <<END
 END
 
 geth init --datadir /tmp/chain /setup/shared/genesis.json
+ordinal=0
+for signer; do
+  cp -R "/tmp/signers/$signer/keystore" /setup/$ordinal/
+  echo "0x$signer" >/setup/$ordinal/signer
+  ordinal=$((ordinal + 1))
+done
 ordinal=0 peers=
-for host in $ORRERY_MEMBERS; do
-  cp -R "/tmp/signers/$1/keystore" /setup/$ordinal/
-  echo "0x$1" >/setup/$ordinal/signer
+for host in $ORRERY_MEMBERS $ORRERY_TWINS; do
   # A start without peers creates a node key and prints its public key.
   enode=$(geth --datadir /tmp/chain --networkid 1337 --nodiscover --nat none --maxpeers 0 --port 0 --ipcdisable \
     --exec admin.nodeInfo.enode console)
   mv /tmp/chain/geth/nodekey /setup/$ordinal/
   peers="$peers,${enode%@*}@$host:30303\""
   ordinal=$((ordinal + 1))
-  shift
 done
 printf '[Node.P2P]\nStaticNodes = [%s]\n' "${peers#,}" >/setup/shared/peers.toml
