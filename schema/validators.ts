@@ -54,10 +54,13 @@ export function validatorFields(ordinal: number, validators: Validators) {
   return { ...(twins.length > 0 && { weight: weights[ordinal] ?? 0 }), ...(twin !== undefined && { twin }) };
 }
 
+/** Returns whether a pod is a twin or the member that a twin duplicates. */
+export const isTwin = ({ twin }: { readonly twin?: number | undefined }): boolean => twin !== undefined;
+
 /** Returns the members that are neither a twin nor have one. Only these get load and are judged. */
 export const honestMembers = <Member extends { readonly twin?: number | undefined }>(
   members: readonly Member[],
-): Member[] => members.filter(({ twin }) => twin === undefined);
+): Member[] => members.filter((member) => !isTwin(member));
 
 /** Takes the heaviest members first, as long as their weight stays under a share of all weight. */
 function under(parts: number, whole: number, validators: Validators): number[] {

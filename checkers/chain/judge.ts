@@ -3,7 +3,7 @@ import { formatCount, formatMs, formatTenths, plural } from "../../analysis/repo
 import { splitMetric } from "../../schema/metric-names.ts";
 import type { TextTable } from "../../schema/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { honestMembers } from "../../schema/validators.ts";
+import { honestMembers, isTwin } from "../../schema/validators.ts";
 import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import { FinalBlocks } from "./agreement.ts";
 import { judgeCatchUp, type MemberProgress, type Network, progressOf, releasesOf } from "./catch-up.ts";
@@ -27,10 +27,7 @@ type Run = Pick<
 export function judge({ experiment, observations, ...rest }: Run, settings: ChainRun["settings"]): BuiltInJudgement {
   const workers = observations.filter((one) => one !== null);
   const { endpoints } = rest.spec;
-  const [spec, twins] = [
-    { ...rest.spec, endpoints: honestMembers(endpoints) },
-    endpoints.filter(({ twin }) => twin !== undefined),
-  ];
+  const [spec, twins] = [{ ...rest.spec, endpoints: honestMembers(endpoints) }, endpoints.filter(isTwin)];
   const run: ChainRun = { ...rest, spec, settings, workers, all: workers[0] as Observed };
   const found = noFindings();
   const misread = whyMisread(run);

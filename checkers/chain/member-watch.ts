@@ -16,7 +16,8 @@ export interface WatchContext {
   readonly clock: Clock;
   /** The number of blocks on top of a final block, if the reader has no request for the final height. */
   readonly depth: number;
-  readonly log: ChainLog;
+  /** Reorgs are recorded only if the log has a table for them. */
+  readonly log: Pick<ChainLog, "chain_heads" | "chain_blocks"> & Partial<ChainLog>;
   /** Aborts when no more blocks may be read. */
   readonly signal: AbortSignal;
   /** Receives every block that was read, and returns its hash in the spelling that all members share. */
@@ -139,7 +140,7 @@ export class MemberWatch {
       const dropped = isFromHead ? this.#hashes.splice(from - base + 1).length : 0;
       const { log, clock } = this.#context;
       const reorg = { height: lowest, depth: highest - lowest + 1 + dropped };
-      log.chain_reorgs.add({ member: this.endpoint.ordinal, time_us: clock.nowUs(), ...reorg });
+      log.chain_reorgs?.add({ member: this.endpoint.ordinal, time_us: clock.nowUs(), ...reorg });
     }
     return result === "failed" ? Math.min(height + 1, tip) : undefined;
   }

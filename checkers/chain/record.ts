@@ -1,5 +1,5 @@
 import type { RunSpec } from "../../schema/run.ts";
-import { honestMembers } from "../../schema/validators.ts";
+import { honestMembers, isTwin } from "../../schema/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { BlockReader } from "../../workloads/core/connector.ts";
 import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
@@ -42,9 +42,9 @@ export function record(
   const context = { reader, clock, depth, log, take, signal: AbortSignal.any([over, readsEnded.signal]) };
   const honest = honestMembers(spec.endpoints);
   const count = honest.length;
-  const twinLog = { ...newChainLog(index), chain_heads: log.chain_twin_heads, chain_blocks: log.chain_twin_blocks };
+  const twinLog = { chain_heads: log.chain_twin_heads, chain_blocks: log.chain_twin_blocks };
   const twins = spec.endpoints
-    .filter(({ twin }) => index === 0 && twin !== undefined)
+    .filter((endpoint) => index === 0 && isTwin(endpoint))
     .map((endpoint) => new MemberWatch(endpoint, { ...context, log: twinLog, take: (_, { hash }) => hash }));
   const members = honest
     .filter((_, place) => index === 0 || (place + index * membersPerWorker) % count < membersPerWorker)

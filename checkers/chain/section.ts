@@ -4,6 +4,7 @@ import { heightsChart } from "../../analysis/report/heights.ts";
 import { type Html, html, table } from "../../analysis/report/html.ts";
 import type { RunSpec } from "../../schema/run.ts";
 import type { Summary, TextTable } from "../../schema/summary.ts";
+import { isTwin } from "../../schema/validators.ts";
 import { Timeline } from "./heights.ts";
 import type { ChainRun, Findings } from "./run.ts";
 
@@ -20,7 +21,7 @@ export function chainSection(
 ): Html {
   const [fromMs, toMs] = [-run.spec.phases.warmupMs, run.all.endMs - run.measureFromMs];
   const [honest, twins] = [Timeline.of(run.all.chain_heads), Timeline.of(run.all.chain_twin_heads)];
-  const timelines = endpoints.map(({ ordinal, twin }) => (twin === undefined ? honest : twins)(ordinal));
+  const timelines = endpoints.map((one) => (isTwin(one) ? twins : honest)(one.ordinal));
   const samples = Array.from({ length: points + 1 }, (_, index) => {
     const atMs = fromMs + ((toMs - fromMs) * index) / points;
     const sightings = timelines.map((timeline) => timeline.at(run.measureFromMs + atMs));

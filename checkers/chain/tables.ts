@@ -1,9 +1,4 @@
-const column = <const Name extends string, const Type extends "STRING" | "INT32" | "INT64">(
-  name: Name,
-  type: Type,
-  description: string,
-  nullable = false,
-) => ({ name, type, description, nullable });
+import { column } from "../../schema/systems/system.ts";
 
 const worker = column("worker", "INT32", "index of the worker; worker 0 watches all members, the others three each");
 const member = column("member", "INT32", "ordinal of the member");

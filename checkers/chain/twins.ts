@@ -1,5 +1,6 @@
 import { formatRatio } from "../../analysis/report/format.ts";
 import type { Endpoint } from "../../schema/run.ts";
+import { isTwin } from "../../schema/validators.ts";
 import type { FinalBlocks } from "./agreement.ts";
 import { type Peak, Timeline } from "./heights.ts";
 import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";
@@ -11,7 +12,7 @@ const slackMs = 3_000;
 /** Returns a clause that compares the Byzantine share of the voting weight with a third. */
 export function byzantineShare(members: readonly Endpoint[]): string {
   const weightOf = (some: readonly Endpoint[]): number => some.reduce((sum, { weight = 0 }) => sum + weight, 0);
-  const [all, doubled] = [weightOf(members), weightOf(members.filter(({ twin }) => twin !== undefined))];
+  const [all, doubled] = [weightOf(members), weightOf(members.filter(isTwin))];
   const relation = 3 * doubled < all ? "less than" : 3 * doubled > all ? "more than" : "exactly";
   return `twins have ${formatRatio(doubled / all)} of the voting weight, ${relation} a third`;
 }

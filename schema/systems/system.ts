@@ -72,17 +72,12 @@ export interface TableColumn {
   readonly description: string;
 }
 
-export const column = (
-  name: string,
-  type: TableColumn["type"],
+export const column = <const Name extends string, const Type extends TableColumn["type"]>(
+  name: Name,
+  type: Type,
   description: string,
   nullable = false,
-): TableColumn => ({
-  name,
-  type,
-  nullable,
-  description,
-});
+) => ({ name, type, nullable, description });
 
 /** A table that a connector delivers with its results. */
 export interface ResultTable {
