@@ -19,11 +19,14 @@ export function conclusion(summary: Summary): string {
   return sentences.join(" ");
 }
 
-/** `success_ratio was 95 % (wanted: at least 99.9 %).` Violations that state their own cause come first. */
+/**
+ * `success_ratio was 95 % (wanted: at least 99.9 %).` Violations that state their own cause come first. Metrics without a value are
+ * then left to the table of objectives.
+ */
 function missed({ objectives }: Summary): string {
   const causes = objectives.flatMap(({ cause }) => cause ?? []);
   const each = objectives
-    .filter(({ met, cause }) => !met && cause === undefined)
+    .filter(({ met, cause, value }) => !met && cause === undefined && (value !== null || causes.length === 0))
     .map((objective) => {
       const { metric, kind, value, reason } = objective;
       const found = value === null ? `could not be measured, because ${reason}` : `was ${formatMetric(kind, value)}`;
@@ -38,8 +41,9 @@ function afterFailure({ experiment, run, warnings, checkers = [], objectives, me
       violations.flatMap(({ allowed, description }) => (allowed ? [] : description)),
     ),
   );
+  const unnamed = objectives.filter(({ cause }) => cause !== undefined).length < violated.size ? violated : [];
   if (violated.size > 0)
-    return `${[...violated].join(" ")} A busy machine cannot cause this. The report shows the evidence.`;
+    return [...unnamed, "A busy machine cannot cause this. The report shows the evidence."].join(" ");
   const exceeded = objectives.filter(isCountExceeded).map(({ metric }) => metric);
   const ended = members?.changes.find(({ by }) => by === "itself");
   if (ended !== undefined && exceeded.includes("restarts")) {

@@ -64,15 +64,15 @@ export class FinalBlocks {
   /**
    * Adds forks and changed final blocks to the findings.
    *
-   * @param context Clauses that are added to the cause of each violation
+   * @param context Clauses that are added to the cause of the last violation
    */
   judge({ metrics, violations }: Findings, context: readonly string[]): void {
-    const add = (one: Violation) => violations.push({ ...one, cause: [one.cause, ...context].join("; ") });
     const forked = this.heights.filter((height) => this.#forkAt(height) !== undefined);
     const changed = new Set(this.#changes.map(([row]) => this.#row(row).height));
     Object.assign(metrics, { forked_heights: forked.length, changed_final_blocks: changed.size });
-    if (forked.length > 0) add(this.#fork(forked));
-    if (changed.size > 0) add(this.#change(changed.size));
+    const fork = forked.length > 0 ? [this.#fork(forked)] : [];
+    const last = changed.size > 0 ? this.#change(changed.size) : fork.pop();
+    if (last !== undefined) violations.push(...fork, { ...last, cause: [last.cause, ...context].join("; ") });
   }
 
   #row(row: number) {
@@ -149,7 +149,16 @@ export class FinalBlocks {
       .map(([before, after]) => ({ before: this.#row(before), after: this.#row(after) }))
       .sort((one, other) => one.after.height - other.after.height);
     const { before, after } = changes[0] as (typeof changes)[number];
-    const cause = `${podOf(run, after.member)} replaced its final block at height ${after.height}`;
+    const isHealed = run.faults.some(
+      ({ shape, actedAtMs, healedAtMs }) =>
+        shape?.cut &&
+        actedAtMs &&
+        healedAtMs &&
+        actedAtMs <= before.atMs &&
+        before.atMs < healedAtMs &&
+        healedAtMs <= after.atMs,
+    );
+    const cause = `${podOf(run, after.member)} replaced its final block at height ${after.height}${isHealed ? " after the partition healed" : ""}`;
     const rows = changes
       .slice(0, 10)
       .map(({ before, after }) => [

@@ -43,7 +43,7 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   );
   const blocks = new FinalBlocks(run);
   const transactions = new Transactions(run, blocks, finals);
-  const share = twins.length === 0 ? [] : [byzantineShare(endpoints)];
+  const share = twins.length === 0 ? [] : [byzantineShare(endpoints, settings.depth)];
   blocks.judge(found, share);
   judgeTwins(run, twins, heads, blocks, found);
   // With conflicting final blocks, there is no single chain to catch up with or to look up transactions in.

@@ -1,5 +1,5 @@
 import { formatRatio } from "../../analysis/report/format.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint, FaultEvidence } from "../../schema/run.ts";
 import { isTwin } from "../../schema/validators.ts";
 import type { FinalBlocks } from "./agreement.ts";
 import { type Peak, Timeline } from "./heights.ts";
@@ -9,12 +9,19 @@ import { normalized } from "./transaction-watch.ts";
 /** A copy follows the chain if it has the blocks that the honest members had this much earlier. */
 const slackMs = 3_000;
 
-/** Returns a clause that compares the Byzantine share of the voting weight with a third. */
-export function byzantineShare(members: readonly Endpoint[]): string {
+/** Returns the voting weight of the members with twins, divided by all weight. */
+export function twinShare(members: readonly Endpoint[]): number {
   const weightOf = (some: readonly Endpoint[]): number => some.reduce((sum, { weight = 0 }) => sum + weight, 0);
-  const [all, doubled] = [weightOf(members), weightOf(members.filter(isTwin))];
-  const relation = 3 * doubled < all ? "less than" : 3 * doubled > all ? "more than" : "exactly";
-  return `twins have ${formatRatio(doubled / all)} of the voting weight, ${relation} a third`;
+  return weightOf(members.filter(isTwin)) / weightOf(members);
+}
+
+/** Returns a clause that compares the Byzantine share of the voting weight with a third, which is the limit of BFT protocols only. */
+export function byzantineShare(members: readonly Endpoint[], depth: number): string {
+  const share = twinShare(members);
+  const relation = share < 1 / 3 ? "less than" : share > 1 / 3 ? "more than" : "exactly";
+  const caveat =
+    depth > 0 && share < 1 / 3 ? " (the limit of BFT protocols, which finality by depth need not meet)" : "";
+  return `twins have ${formatRatio(share)} of the voting weight, ${relation} a third${caveat}`;
 }
 
 /**
@@ -28,7 +35,7 @@ export function judgeTwins(
   blocks: FinalBlocks,
   found: Findings,
 ): void {
-  const timelineOf = Timeline.of(run.all.chain_twin_heads);
+  const [timelineOf, honestOf] = [Timeline.of(run.all.chain_twin_heads), Timeline.of(run.all.chain_heads)];
   const { data, texts } = run.all.chain_twin_blocks;
   const whyStalled = ({ pod, ordinal }: Endpoint, atMs: number): string | undefined => {
     const { state, head, problem } = timelineOf(ordinal).at(atMs);
@@ -49,18 +56,30 @@ export function judgeTwins(
       ? undefined
       : `${pod} had another block at height ${height}`;
   };
+  // A copy that stalled just before the partition is within the slack, but never gets the blocks that its own side already had.
+  const whyLeftBehind = ({ pod, ordinal }: Endpoint, { actedAtMs, healedAtMs, links = [] }: FaultEvidence) => {
+    const side = run.spec.endpoints.filter((one) => !links.some(({ from, to }) => from === one.pod && to === pod));
+    const known = Math.max(-1, ...side.map((one) => honestOf(one.ordinal).at(actedAtMs ?? 0).head));
+    const { head } = timelineOf(ordinal).at(Math.max(healedAtMs ?? run.all.endMs, (actedAtMs ?? 0) + slackMs));
+    return head < known ? `${pod} had stopped at height ${head} while its side was at ${known}` : undefined;
+  };
   for (const member of twins) {
     const copy = twins.find(({ ordinal }) => ordinal === member.twin && ordinal > member.ordinal);
     if (copy === undefined) continue;
     const pods = [member.pod, copy.pod];
-    const cutsMs = run.faults.flatMap(({ actedAtMs, shape, links = [] }) =>
-      shape?.cut && links.some(({ from, to }) => pods.includes(from) && pods.includes(to)) ? (actedAtMs ?? []) : [],
+    const cuts = run.faults.filter(
+      ({ actedAtMs, shape, links = [] }) =>
+        actedAtMs !== null && shape?.cut && links.some(({ from, to }) => pods.includes(from) && pods.includes(to)),
     );
-    const times = cutsMs.length > 0 ? cutsMs : [run.all.waitFromMs];
-    const reasons = times.map((atMs) => whyStalled(member, atMs) ?? whyStalled(copy, atMs));
+    const reasons = (cuts.length > 0 ? cuts : [undefined]).map((cut) => {
+      const atMs = cut?.actedAtMs ?? run.all.waitFromMs;
+      const stalled = whyStalled(member, atMs) ?? whyStalled(copy, atMs);
+      return stalled ?? (cut && (whyLeftBehind(member, cut) ?? whyLeftBehind(copy, cut)));
+    });
     if (reasons.includes(undefined)) continue;
-    const when =
-      cutsMs.length > 0 ? `when the partition began, at ${timeOf(run, times[0] ?? 0)}` : "when the load ended";
+    const when = cuts[0]
+      ? `when the partition began, at ${timeOf(run, cuts[0].actedAtMs ?? 0)}`
+      : "when the load ended";
     found.unknown.push({ text: `the twin of ${member.pod} tested nothing: ${when}, ${reasons[0]}.`, fix: fixes.twin });
   }
 }

@@ -124,10 +124,14 @@ test("a twin that crashes does not count as a restart", () => {
 
 describe("the judgement", () => {
   /** Four validators, of which the first ones have twins. A partition separates the copies from 5 s to 10 s. */
-  function judgeWith(twins: number, change: (member: number, ms: number, head: number) => Partial<View> | undefined) {
+  function judgeWith(
+    twins: number,
+    change: (member: number, ms: number, head: number) => Partial<View> | undefined,
+    depth = 0,
+  ) {
     const links = Array.from({ length: twins }, (_, one) => ({ from: `member-${one}`, to: `member-${4 + one}` }));
     const chain: SimulatedChain = plainChain({
-      ...{ members: 4 + twins, twins: [0, 1].slice(0, twins) },
+      ...{ depth, members: 4 + twins, twins: [0, 1].slice(0, twins) },
       faults: [{ actedAtMs: 5_000, healedAtMs: 10_000, links, shape: { ...plainLink, cut: true } }],
       view: (member, ms) => ({ head: chain.heightAt(ms), ...change(member, ms, chain.heightAt(ms)) }),
     });
@@ -152,11 +156,24 @@ describe("the judgement", () => {
     ]);
   });
 
+  test("a replaced final block names the partition, and the weight once, without a promise for finality by depth", async () => {
+    const { violations = [] } = await judgeWith(1, (member, ms) => (member === 3 && ms < 11_000 ? other : {}), 2);
+    expect(violations.map(({ cause }) => cause)).toEqual([
+      "the chain forked at height 11: member-1 and member-2 finalized block main-11, but member-3 finalized block other-11",
+      "member-3 replaced its final block at height 11 after the partition healed; twins have 25 % of the voting weight, less than a third (the limit of BFT protocols, which finality by depth need not meet)",
+    ]);
+  });
+
   test.each<[string, Parameters<typeof judgeWith>[1], string]>([
     [
       "the twin had stalled",
       (member) => (member === 4 ? { head: 5 } : {}),
       "member-4 was at height 5 while the chain was at 9",
+    ],
+    [
+      "the twin had stalled just before the partition",
+      (member, _, head) => (member === 4 ? { head: Math.min(head, 7) } : {}),
+      "member-4 had stopped at height 7 while its side was at 9",
     ],
     [
       "the member had stalled",
