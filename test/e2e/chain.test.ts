@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -83,25 +83,53 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
     expect(JSON.parse(sql.stdout), sql.stderr).toEqual([{ most: 2 }]);
   });
 
-  describeExtended("CometBFT with twins", () => {
-    const withTwins = (of: string) =>
-      run(
-        "examples/cometbft.yaml",
-        "twins",
-        `network.twins={of: ${of}, share: [config/priv_validator_key.json]}`,
-        "faults=[{at: {blocks: 2}, for: 15s, kind: partition, links: twins}]",
-        ...["workload.phases.measure=30s", "workload.timeout=20s", "objectives=[{metric: lost_transactions, max: 0}]"],
+  /** Writes the CometBFT example with twins, and with one partition in place of its faults. */
+  async function writeWithTwins(of: string) {
+    const example = await readFile("examples/cometbft.yaml", "utf8");
+    const text = example
+      .replace("network:\n", `network:\n  twins: {of: ${of}, share: [config/priv_validator_key.json]}\n`)
+      .replace(/^faults:\n( {2}- .*\n)+/m, "faults:\n  - {at: {blocks: 2}, for: 20s, kind: partition, links: twins}\n");
+    const file = join(folder, "twins.yaml");
+    await cp("examples/setup", join(folder, "setup"), { recursive: true });
+    await writeFile(file, text);
+    return { file, addedLines: text.split("\n").filter((line) => !example.split("\n").includes(line)) };
+  }
+
+  /**
+   * Runs a file with twins. A twin can stall before the partition. Orrery then reports that the twin tested nothing, which is
+   * correct, so a new network is deployed up to two more times.
+   */
+  async function runTwins(file: string, ...settings: string[]) {
+    for (let attempt = 1; ; attempt += 1) {
+      const outcome = await run(file, "twins", ...settings);
+      const { reasons, warnings, metrics } = outcome.summary;
+      const stalled = [...reasons, ...warnings].find(({ text }) => text.includes("tested nothing"));
+      if (stalled === undefined || (metrics.forked_heights ?? 0) > 0 || attempt === 3) return outcome;
+      console.warn(`Repeating a run with a stalled twin: ${stalled.text}`);
+    }
+  }
+
+  test("two more lines in the CometBFT example give it two twins, which fork the chain", async () => {
+    const { file, addedLines } = await writeWithTwins("[0, 1]");
+    expect(addedLines).toHaveLength(2);
+    // These settings only shorten the run.
+    const shorter = ["workload.phases={warmup: 1s, measure: 30s}", "workload.timeout=5s", "network.chain.settle=5s"];
+    const outcome = await runTwins(file, ...shorter);
+    expectVerdict(outcome, "fail");
+    const { objectives, checkers = [] } = outcome.summary;
+    const causes = objectives.flatMap(({ cause }) => cause ?? []).join("; ");
+    expect(causes).toMatch(/^the chain forked at .*twins have 50 % of the voting weight, more than a third/);
+    const fork = checkers.flatMap(({ violations }) => violations).find(({ kind }) => kind === "forked-chain");
+    expect(fork?.proof?.heads.toSorted()).toEqual(["height", "member-2", "member-3"]);
+  });
+
+  describeExtended("CometBFT with one twin", () => {
+    test("does not fork", async () => {
+      const { file } = await writeWithTwins("[0]");
+      expectVerdict(
+        await runTwins(file, "workload.phases.measure=40s", "objectives=[{metric: lost_transactions, max: 0}]"),
+        "pass",
       );
-
-    test("one twin among four validators causes no fork", async () => {
-      expectVerdict(await withTwins("[0]"), "pass");
-    });
-
-    test("two twins fork the chain", async () => {
-      const outcome = await withTwins("[0, 1]");
-      expectVerdict(outcome, "fail");
-      const cause = expect.stringMatching(/^the chain forked at height .*, more than a third$/);
-      expect(outcome.summary.objectives).toContainEqual(expect.objectContaining({ metric: "forked_heights", cause }));
     });
   });
 
@@ -110,6 +138,21 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
       const outcome = await run("examples/geth-clique.yaml", "geth-clique");
       expectVerdict(outcome, "pass");
       expect(outcome.summary.metrics.reorg_depth).toBeGreaterThan(0);
+    });
+
+    test("one twin among five signers replaces a final block", async () => {
+      const outcome = await runTwins(
+        "examples/geth-clique.yaml",
+        "network.twins={of: [0], share: [keystore, signer]}",
+        "faults=[{at: 2s, for: 30s, kind: partition, links: twins}]",
+      );
+      expectVerdict(outcome, "fail");
+      const cause = expect.stringMatching(
+        /replaced its final block .*twins have 20 % of the voting weight, less than a third/,
+      );
+      expect(outcome.summary.objectives).toContainEqual(
+        expect.objectContaining({ metric: "changed_final_blocks", cause }),
+      );
     });
   });
 });
