@@ -9,6 +9,7 @@ export interface Plan<Point extends Planned> {
   readonly repeat: number;
   readonly seed: number;
   readonly find?: SearchRange | undefined;
+  readonly deploysEveryRun?: boolean;
 }
 
 /**
@@ -59,9 +60,10 @@ export function outlook<Point extends Planned>(
   );
   const networks = new Set(plan.points.filter((_, index) => left[index] !== 0).map(({ deployment }) => deployment));
   const rounds = plan.find === undefined ? Math.max(0, ...left) : 1;
-  const deployments = networks.size > 1 ? networks.size * rounds : runs.length === 0 ? 1 : 0;
+  const changes = networks.size > 1 ? networks.size * rounds : runs.length === 0 ? 1 : 0;
   const loads = plan.points.reduce((sum, point, index) => sum + (left[index] ?? 0) * loadMs(point), 0);
   const count = left.reduce((sum, one) => sum + one, 0);
+  const deployments = plan.deploysEveryRun ? count : changes;
   const { beside, deployment } = besideLoad(plan, runs, loadMs);
   return { runs: count, deployments, ms: loads + count * beside + deployments * deployment };
 }

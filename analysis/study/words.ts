@@ -99,10 +99,30 @@ export function leadOf(record: StudyRecord): string {
   const invalid = count("invalid") === 0 ? "" : `, ${count("invalid")} invalid`;
   const runs = `${plural(record.runs.length, "run")}: ${count("pass")} passed, ${count("fail")} failed${invalid}`;
   const [only, second] = groups;
-  if (only?.limit === undefined) return `${plural(groups.length, "combination")}, ${runs}.`;
+  if (only?.limit === undefined)
+    return [`${plural(groups.length, "combination")}, ${runs}.`, ...twinSentences(record)].join(" ");
   if (second !== undefined)
     return `${plural(groups.length, "search", "searches")} for the highest ${record.find?.most}, ${runs}.`;
   return `The highest ${record.find?.most} that meets all objectives: ${only.limit.text}. Above it, ${brokeText(only.limit)}. ${runs}.`;
+}
+
+/** Returns a sentence for each number and weight of twins: which violations the valid runs had. */
+function twinSentences({ runs }: StudyRecord): string[] {
+  const valid = runs
+    .flatMap(({ verdict, twins, violations = [] }) => (twins && verdict !== "invalid" ? { ...twins, violations } : []))
+    .sort((one, other) => one.share - other.share);
+  const groups = Map.groupBy(
+    valid,
+    ({ count, share }) => `With ${plural(count, "Byzantine validator")} (${formatRatio(share)} of the voting weight)`,
+  );
+  return [...groups].map(([twins, own]) => {
+    const kinds = own.flatMap(({ violations }) => violations);
+    const counts = [...Map.groupBy(kinds, String)].map(
+      ([kind, { length }]) => `${kind.replaceAll("-", " ")} in ${length} of`,
+    );
+    const total = plural(own.length, "run");
+    return `${twins}: ${(counts.length > 0 ? counts : ["no violation in"]).map((text) => `${text} ${total}`).join(", ")}.`;
+  });
 }
 
 /** The note under every range. */
@@ -124,9 +144,13 @@ export const countText = (verdicts: readonly Verdict[]): string =>
   [...new Set(verdicts)].map((one) => `${verdicts.filter((other) => other === one).length} ${one}`).join(", ") ||
   "no run yet";
 
-/** A value of `vary` as people read it: lists and objects without the signs of JSON. */
+/** A value of `vary` as people read it: without the signs of JSON, except that `[0]` must not read as the number 0. */
 export const valueText = (text: string): string =>
-  /^[[{]/.test(text) ? text.replaceAll(/["{}[\]]/g, "").replaceAll(/[:,]/g, "$& ") || "none" : text;
+  /^\[\d[\d,]*\]$/.test(text)
+    ? text.replaceAll(",", ", ")
+    : /^[[{]/.test(text)
+      ? text.replaceAll(/["{}[\]]/g, "").replaceAll(/[:,]/g, "$& ") || "none"
+      : text;
 
 /** Settings of a run as people read them. */
 export const shownSettings = (settings: Settings): string =>

@@ -4,7 +4,7 @@ import { findStudy, readStudy, studyFolder, writeStudy } from "../../analysis/st
 import { writeStudyReports } from "../../analysis/study/reports.ts";
 import { studyOutcome, studyText } from "../../analysis/study/words.ts";
 import { exitCodes, formatProblem } from "../../schema/errors.ts";
-import { type LoadedStudy, loadStudy } from "../../schema/study/load.ts";
+import { hasTwins, type LoadedStudy, loadStudy } from "../../schema/study/load.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
 import { parseDuration } from "../../schema/units.ts";
 import { openInBrowser } from "../terminal/browser.ts";
@@ -59,7 +59,7 @@ async function runOrResume(
   const earlier = await unfinished(study, results, options);
   let record = earlier !== undefined && !isComplete(study, earlier) ? earlier : newRecord(study, new Date());
   const folder = studyFolder(results, record);
-  const runner = new StudyRuns(study, options, results, session, record === earlier);
+  const runner = new StudyRuns(study, options, results, session, record === earlier ? earlier : undefined);
   const save = async (changed: StudyRecord): Promise<void> => {
     const { wasDeployed = runner.wasDeployed } = changed;
     record = { ...changed, ...(wasDeployed === undefined ? {} : { wasDeployed }) };
@@ -70,8 +70,11 @@ async function runOrResume(
     const means = { runner, save, console, now: () => new Date(), budgetMs: options.budget };
     if (searchesFaults(study)) await runSearch(study, record, { ...means, folder: options.found, file });
     else await runStudy(study, record, means);
-    // After a search for faults nobody can use the network.
-    await runner.close(options.destroy === true || searchesFaults(study), record.wasDeployed === true);
+    // A fault search and twins leave a damaged network.
+    await runner.close(
+      options.destroy === true || searchesFaults(study) || hasTwins(study),
+      record.wasDeployed === true,
+    );
   } finally {
     session.console.settle();
     if (record.runs.length > 0) await writeStudyReports(folder, record);

@@ -47,6 +47,11 @@ export class StackRuns {
     return this.#deployment === deploymentOf(loaded);
   }
 
+  /** Whether the network's data may be destroyed when a run needs a network that cannot use it. */
+  protected get ownsData(): boolean {
+    return false;
+  }
+
   /** Destroys the network with its data, so that the next run has a new one. */
   protected async renew(loaded: LoadedExperiment): Promise<void> {
     this.session.signals.command.throwIfAborted();
@@ -59,7 +64,7 @@ export class StackRuns {
   async request(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
     this.session.signals.command.throwIfAborted();
     if (this.#opened === undefined || !this.isDeployed(loaded)) {
-      const opened = await setUp(loaded, this.options, this.session);
+      const opened = await setUp(loaded, { ...this.options, discardData: this.ownsData }, this.session);
       this.#opened = { ...opened, wasDeployed: this.wasDeployed ?? opened.wasDeployed };
       this.#deployment = deploymentOf(loaded);
     } else {

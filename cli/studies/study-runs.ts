@@ -2,10 +2,13 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { seenIn } from "../../analysis/break/seen.ts";
 import { recordOf } from "../../analysis/compare/runs.ts";
+import { twinShare } from "../../checkers/chain/twins.ts";
 import { type InputError, refusal } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
-import type { Settings, StudyRun } from "../../schema/study/record.ts";
+import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import { systemOf } from "../../schema/systems/index.ts";
+import { isTwin } from "../../schema/validators.ts";
 import { ServiceUnreachable } from "../cluster/cluster-client.ts";
 import { forgetUncollected } from "../journal/uncollected.ts";
 import { withStoredOptions } from "../pulumi/find-stack.ts";
@@ -22,21 +25,41 @@ import { deploymentOf, StackRuns } from "./stack-runs.ts";
 /** Makes the runs of a study on one stack. */
 export class StudyRuns extends StackRuns implements StudyRunner {
   readonly #study: LoadedStudy;
-  readonly #goesOn: boolean;
+  readonly #earlier: StudyRecord | undefined;
 
-  /** @param goesOn An earlier command has begun the study, and may have left its network */
-  constructor(study: LoadedStudy, options: CommonOptions, results: string, session: Session, goesOn = false) {
+  /** @param earlier The record of the study, if an earlier command started it and may have left its network */
+  constructor(study: LoadedStudy, options: CommonOptions, results: string, session: Session, earlier?: StudyRecord) {
     super(study.base, options, results, session);
     this.#study = study;
-    this.#goesOn = goesOn;
+    this.#earlier = earlier;
+  }
+
+  /** The study owns a network that this command or an earlier one deployed for it. */
+  protected override get ownsData(): boolean {
+    const isResumedSearch = this.#earlier !== undefined && this.#study.break !== undefined;
+    return this.wasDeployed === false || this.#earlier?.wasDeployed === false || isResumedSearch;
   }
 
   async make({ settings, loaded, run, anew = false }: StudyStep): Promise<StudyRun> {
     const beganMs = performance.now();
-    if (anew) await this.renew(loaded);
-    const deployed = !this.isDeployed(loaded);
+    const deployed = anew || !this.isDeployed(loaded);
+    if (anew) await this.#replaceNetwork(loaded, run);
     const outcome = await executeRun(await this.request(loaded, run));
     return this.#studyRun(settings, outcome, { tookMs: performance.now() - beganMs, deployed });
+  }
+
+  /** @throws InputError if a chain may be damaged and holds the user's data, which a study never destroys */
+  async #replaceNetwork(loaded: LoadedExperiment, run: string): Promise<void> {
+    if (this.wasDeployed === undefined) {
+      await this.request(loaded, run);
+      if (!this.wasDeployed) return;
+    }
+    if (this.ownsData) return await this.renew(loaded);
+    const { name, network } = loaded.experiment;
+    if (systemOf(network).hasBlocks) throw deployedAlready(name, "the next run needs a new chain, so the study");
+    this.session.console.warn(
+      `the previous run had a violation, which can affect the next run; the network is kept because it was deployed before the study`,
+    );
   }
 
   /** The result of a run whose command died, or undefined where there is none, or none that can be had now. */
@@ -65,7 +88,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const request = await super.request(loaded, run);
     if (!isFirst) return request;
     const { base, points } = this.#study;
-    if (this.#study.break && !this.#goesOn && this.wasDeployed) throw deployedAlready(base.experiment.name);
+    if (this.#study.break && !this.ownsData) throw deployedAlready(base.experiment.name, "a fault search");
     const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
     const distinct = new Map(points.map((point) => [deploymentOf(point.loaded), point.loaded]));
     for (const one of distinct.values())
@@ -79,6 +102,10 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     cost: Pick<StudyRun, "tookMs" | "deployed">,
   ): StudyRun {
     const { break: range } = this.#study;
+    const found = (summary.checkers ?? []).flatMap((checker) => checker.violations);
+    const violations = [...new Set(found.flatMap(({ kind, allowed }) => (allowed ? [] : kind)))];
+    const endpoints = analysis.data.spec?.endpoints ?? [];
+    const count = endpoints.filter(isTwin).length / 2;
     return {
       run: summary.run,
       settings,
@@ -86,15 +113,16 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       against: [...new Set(summary.reasons.map(({ check }) => check))],
       objectives: summary.objectives,
       ...cost,
+      ...(violations.length > 0 && { violations }),
+      ...(count > 0 && { twins: { count, share: twinShare(endpoints) } }),
       ...(range && { seen: seenIn(analysis, range.recover) }),
       record: recordOf(analysis).record,
     };
   }
 }
 
-/** A search for faults leaves damaged networks behind, and takes a new one for the next run. */
-function deployedAlready(name: string): InputError {
-  const rule = `the network ${name} is already deployed, and a fault search would destroy it and its data.`;
+function deployedAlready(name: string, subject: string): InputError {
+  const rule = `the network ${name} is already deployed, and ${subject} would destroy it and its data.`;
   return refusal(
     "name",
     rule,

@@ -1,7 +1,7 @@
 import { plural } from "../../analysis/report/format.ts";
 import { nextSettings, type Outlook, outlook, type Planned, withinBudget } from "../../analysis/study/next.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import type { LoadedStudy, StudyPoint } from "../../schema/study/load.ts";
+import { hasTwins, type LoadedStudy, type StudyPoint } from "../../schema/study/load.ts";
 import { type StudyRecord, settingsText, studyRecordVersion } from "../../schema/study/record.ts";
 import { newRunId } from "../stages/request.ts";
 import { formatSeconds } from "../terminal/console.ts";
@@ -37,6 +37,7 @@ export const isComplete = (study: LoadedStudy, { runs, current }: StudyRecord): 
 
 const planOf = (study: LoadedStudy) => ({
   ...study,
+  deploysEveryRun: hasTwins(study),
   points: study.points.map((point): StudyPoint & Planned => ({ ...point, deployment: deploymentOf(point.loaded) })),
 });
 
@@ -73,7 +74,8 @@ export async function runStudy(
       break;
     }
     const text = settingsText(settings) || study.base.experiment.name;
-    await runs.make(settings, `about ${formatSeconds(left().ms / 1000)} left: ${text}`);
+    const needsNewNetwork = whole.deploysEveryRun || runs.record.runs.at(-1)?.violations !== undefined;
+    await runs.make(settings, `about ${formatSeconds(left().ms / 1000)} left: ${text}`, needsNewNetwork);
   }
   return runs.record;
 }

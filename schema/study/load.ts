@@ -8,6 +8,7 @@ import { writtenJsonSchema } from "../json-schema.ts";
 import { type Changes, type LoadedExperiment, loadExperiment } from "../load.ts";
 import { parseYaml } from "../parse-yaml.ts";
 import { placed } from "../positions.ts";
+import { systemOf } from "../systems/index.ts";
 import { readTextFile } from "../text-file.ts";
 import { decodeText } from "../yaml-text.ts";
 import { type Path, parseOptions, problemsOf } from "../zod-issues.ts";
@@ -47,6 +48,10 @@ export interface LoadedStudy {
   /** Reads the experiment with other values. */
   readonly experimentWith: (settings: Settings) => Promise<LoadedExperiment>;
 }
+
+/** Twins can stall or fork a network without any violation being seen, so such a study deploys a new network for every run. */
+export const hasTwins = ({ points }: Pick<LoadedStudy, "points">): boolean =>
+  points.some(({ loaded }) => systemOf(loaded.experiment.network).validators?.twins.length);
 
 const mostRuns = 2_000;
 

@@ -21,6 +21,10 @@ const studyRunSchema = z.strictObject({
   tookMs: z.number().nullable(),
   /** The network was deployed or changed for it. */
   deployed: z.boolean(),
+  /** The kinds of violations that no objective allowed, if there were any. */
+  violations: z.array(z.string()).optional(),
+  /** The number of twins and their share of the voting weight, if the network had any. */
+  twins: z.strictObject({ count: z.int(), share: z.number() }).optional(),
   /** There for runs of a search for faults. */
   seen: seenSchema.optional(),
   /** All that comparisons need, so that run folders may go. */

@@ -1,15 +1,16 @@
 import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { renderStudy } from "../../../analysis/study/page.ts";
 import { studyText } from "../../../analysis/study/words.ts";
-import type { StudyRunner } from "../../../cli/studies/recorded-runs.ts";
+import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
 import { StackRuns } from "../../../cli/studies/stack-runs.ts";
 import { isComplete, newRecord, runStudy } from "../../../cli/studies/study.ts";
+import { StudyRuns } from "../../../cli/studies/study-runs.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { Interrupted } from "../../../cli/terminal/interrupt.ts";
 import { loadStudy } from "../../../schema/study/load.ts";
-import { type StudyRecord, settingsText } from "../../../schema/study/record.ts";
+import { type StudyRecord, type StudyRun, settingsText } from "../../../schema/study/record.ts";
 import { clock, SimulatedRuns } from "../../support/studies.ts";
 import { temporaryFolder } from "../toolchain/support.ts";
 
@@ -85,6 +86,74 @@ test("a study with repeat and without vary runs the same experiment several time
   expect(isComplete(repeated, record)).toBe(true);
   expect(studyText(record)).toContain("4 runs: 4 passed");
   expect(renderStudy(record)).toContain(record.runs[3]?.run);
+});
+
+/** Runs a study in which the runs that `forks` selects have a violation. */
+async function withForks(file: string, forks: (step: StudyStep, index: number) => boolean) {
+  const [loaded, simulated] = [await loadStudy(file), new SimulatedRuns(network)];
+  const make = async (step: StudyStep): Promise<StudyRun> => {
+    const count = JSON.parse(step.settings["network.twins.of"] ?? "[]").length;
+    const isForked = forks(step, simulated.made.length);
+    return {
+      ...(await simulated.make(step)),
+      ...(count > 0 && { twins: { count, share: count / 4 } }),
+      ...(isForked && { verdict: "fail", violations: ["forked-chain"] }),
+    };
+  };
+  const console = { info: () => undefined, warn: () => undefined };
+  const means = { runner: { make, takeUp: simulated.takeUp }, save: async () => undefined, console, now: clock() };
+  const record = await runStudy(loaded, newRecord(loaded, new Date(0)), means);
+  return { record, renewed: simulated.made.flatMap(({ anew }, index) => (anew ? index : [])) };
+}
+
+test("the run after a violation gets a new network", async () => {
+  expect((await withForks("examples/study-kv.yaml", (_, index) => index === 4)).renewed).toEqual([5]);
+});
+
+test("a study of twins deploys a network for every run, and states how many the chain survives", async () => {
+  const { record, renewed } = await withForks(
+    "examples/study-twins.yaml",
+    ({ settings }) => settings["network.twins.of"] === "[0,1]",
+  );
+  expect(renewed).toEqual([0, 1, 2, 3]);
+  expect(studyText(record).split("\n")).toEqual([
+    "2 combinations, 4 runs: 2 passed, 2 failed. With 1 Byzantine validator (25 % of the voting weight): no violation in 2 runs. With 2 Byzantine validators (50 % of the voting weight): forked chain in 2 of 2 runs.",
+    "",
+    "  network.twins.of [0]: 2 pass",
+    "  network.twins.of [0, 1]: 2 fail",
+  ]);
+});
+
+describe("a run that needs a new network", () => {
+  /** Returns what the runner did before it would have started the run. */
+  async function prepare(file: string, wasDeployed: boolean, earlier?: Pick<StudyRecord, "wasDeployed">) {
+    const [loaded, steps] = [await loadStudy(file), [] as string[]];
+    class Stub extends StudyRuns {
+      override get wasDeployed() {
+        return wasDeployed;
+      }
+      override renew = async () => void steps.push("destroy");
+      override request = () => Promise.reject(new Error("run"));
+    }
+    const session = { console: { warn: () => steps.push("warn") } } as never;
+    const runner = new Stub(loaded, { target: "none" }, "results", session, earlier as StudyRecord);
+    await runner
+      .make({ run: "next", settings: {}, loaded: loaded.base, anew: true })
+      .catch(({ message }) => steps.push(message));
+    return steps;
+  }
+
+  test("destroys a network that the study deployed, also in an earlier command", async () => {
+    expect(await prepare("examples/study-twins.yaml", false)).toEqual(["destroy", "run"]);
+    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: false })).toEqual(["destroy", "run"]);
+  });
+
+  test("never destroys a network that was deployed before the study", async () => {
+    const refused = [expect.stringContaining("is already deployed, and the next run needs a new chain")];
+    expect(await prepare("examples/study-twins.yaml", true)).toEqual(refused);
+    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: true })).toEqual(refused);
+    expect(await prepare("examples/study-kv.yaml", true)).toEqual(["warn", "run"]);
+  });
 });
 
 test("no further run starts after an interrupt", async () => {
