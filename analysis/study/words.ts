@@ -113,7 +113,8 @@ function twinSentences({ runs }: StudyRecord): string[] {
     .sort((one, other) => one.share - other.share);
   const groups = Map.groupBy(
     valid,
-    ({ count, share }) => `With ${plural(count, "Byzantine validator")} (${formatRatio(share)} of the voting weight)`,
+    ({ count, share }) =>
+      `With ${plural(count, "Byzantine validator")} (${formatRatio(Number(share.toFixed(3)))} of the voting weight)`,
   );
   return [...groups].map(([twins, own]) => {
     const kinds = own.flatMap(({ violations }) => violations);

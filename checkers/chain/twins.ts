@@ -21,7 +21,7 @@ export function byzantineShare(members: readonly Endpoint[], depth: number): str
   const relation = share < 1 / 3 ? "less than" : share > 1 / 3 ? "more than" : "exactly";
   const caveat =
     depth > 0 && share < 1 / 3 ? " (the limit of BFT protocols, which finality by depth need not meet)" : "";
-  return `twins have ${formatRatio(share)} of the voting weight, ${relation} a third${caveat}`;
+  return `twins have ${formatRatio(Number(share.toFixed(3)))} of the voting weight, ${relation} a third${caveat}`;
 }
 
 /**

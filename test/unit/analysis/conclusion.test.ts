@@ -142,3 +142,13 @@ describe("an invalid run", () => {
     );
   });
 });
+
+test("a violation that states its cause is not described again, and hides metrics that it left without a value", () => {
+  const objectives = [
+    { ...late, value: null, reason: "the chain forked" },
+    { ...missed, cause: "the chain forked at height 5" },
+  ];
+  const text = conclusion({ ...summary, verdict: "fail", checkers, objectives });
+  expect(text).toMatch(/^the run failed because the chain forked at height 5\. /);
+  expect(text).not.toContain(violation.description);
+});
