@@ -27,6 +27,8 @@ experiment:
           -e 's/^timeout_broadcast_tx_commit = .*/timeout_broadcast_tx_commit = "60s"/' \
           -e 's/^max_subscription_clients = .*/max_subscription_clients = 1000/' \
           -e 's/^persistent_peers_max_dial_period = .*/persistent_peers_max_dial_period = "2s"/' /setup/*/config/config.toml
+        # A twin can stall on a block that it makes while connected to its member, so the chain waits for the load.
+        [ $twins = 0 ] || sed -i 's/^create_empty_blocks = .*/create_empty_blocks = false/' /setup/*/config/config.toml
     groups: {}
     image: {go: github.com/cometbft/cometbft/cmd/cometbft@v0.38.21, pull: cometbft/cometbft:v0.38.21}
     memory: 268435456
@@ -93,6 +95,8 @@ graph:
             -e 's/^timeout_broadcast_tx_commit = .*/timeout_broadcast_tx_commit = "60s"/' \
             -e 's/^max_subscription_clients = .*/max_subscription_clients = 1000/' \
             -e 's/^persistent_peers_max_dial_period = .*/persistent_peers_max_dial_period = "2s"/' /setup/*/config/config.toml
+          # A twin can stall on a block that it makes while connected to its member, so the chain waits for the load.
+          [ $twins = 0 ] || sed -i 's/^create_empty_blocks = .*/create_empty_blocks = false/' /setup/*/config/config.toml
       metadata: {labels: {orrery.dev/group: member, owner: network cometbft custom}, name: member-files, namespace: orrery-cometbft}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ServiceAccount::network-setup-account: {automountServiceAccountToken: false, metadata: {labels: {owner: setup cometbft setup}, name: setup, namespace: orrery-cometbft}}
   - orrery:custom:CustomNetwork$kubernetes:rbac.authorization.k8s.io/v1:Role::network-setup-role:
@@ -128,7 +132,7 @@ graph:
               - args:
                   - workloads/setup/main.ts
                   - store
-                  - '{"namespace":"orrery-cometbft","members":4,"inputs":"{\"network.env.CMTHOME\":\"sha256:81ce9ab86d722f21\",\"network.files./setup.sh\":\"sha256:149dd5dcaba35bf1\",\"network.replicas\":\"4\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\"}"}'
+                  - '{"namespace":"orrery-cometbft","members":4,"inputs":"{\"network.env.CMTHOME\":\"sha256:81ce9ab86d722f21\",\"network.files./setup.sh\":\"sha256:01700a306a17faff\",\"network.replicas\":\"4\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\"}"}'
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: orrery-store
@@ -184,7 +188,7 @@ graph:
                 projected: {sources: [{serviceAccountToken: {path: token}}, {configMap: {items: [{key: ca.crt, path: ca.crt}], name: kube-root-ca.crt}}]}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-setup-record:
       data:
-        stored-setup: '{"network.env.CMTHOME":"sha256:81ce9ab86d722f21","network.files./setup.sh":"sha256:149dd5dcaba35bf1","network.replicas":"4","network.setup.command":"sha256:d7fb9666d3fad0ce"}'
+        stored-setup: '{"network.env.CMTHOME":"sha256:81ce9ab86d722f21","network.files./setup.sh":"sha256:01700a306a17faff","network.replicas":"4","network.setup.command":"sha256:d7fb9666d3fad0ce"}'
       metadata: {labels: {owner: setup cometbft setup}, name: stored-setup, namespace: orrery-cometbft}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:Service::network-member-service:
       metadata:
@@ -209,7 +213,7 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: custom, orrery.dev/group: member}}
         serviceName: member
         template:
-          metadata: {annotations: {orrery.dev/configuration: b9b81c2f8c4d}, labels: {orrery.dev/group: member, owner: network cometbft custom}}
+          metadata: {annotations: {orrery.dev/configuration: b0bc752539a5}, labels: {orrery.dev/group: member, owner: network cometbft custom}}
           spec:
             automountServiceAccountToken: false
             containers:

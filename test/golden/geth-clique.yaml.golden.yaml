@@ -23,6 +23,7 @@ experiment:
       /setup.sh: |
         #!/bin/sh
         # Writes the genesis and the list of peers to /setup/shared, and a new signer key and node key to /setup/<ordinal>.
+        # A twin gets only a node key; `twins.share: [keystore, signer]` adds the signer of its member.
         set -eu
         geth() { command geth --verbosity 1 --cache 16 "$@"; }
         address() { grep -o '"address":"[0-9a-f]*' "$1"/keystore/* | cut -d '"' -f 4; }
@@ -54,17 +55,20 @@ experiment:
         END
 
         geth init --datadir /tmp/chain /setup/shared/genesis.json
+        ordinal=0
+        for signer; do
+          cp -R "/tmp/signers/$signer/keystore" /setup/$ordinal/
+          echo "0x$signer" >/setup/$ordinal/signer
+          ordinal=$((ordinal + 1))
+        done
         ordinal=0 peers=
-        for host in $ORRERY_MEMBERS; do
-          cp -R "/tmp/signers/$1/keystore" /setup/$ordinal/
-          echo "0x$1" >/setup/$ordinal/signer
+        for host in $ORRERY_MEMBERS $ORRERY_TWINS; do
           # A start without peers creates a node key and prints its public key.
           enode=$(geth --datadir /tmp/chain --networkid 1337 --nodiscover --nat none --maxpeers 0 --port 0 --ipcdisable \
             --exec admin.nodeInfo.enode console)
           mv /tmp/chain/geth/nodekey /setup/$ordinal/
           peers="$peers,${enode%@*}@$host:30303\""
           ordinal=$((ordinal + 1))
-          shift
         done
         printf '[Node.P2P]\nStaticNodes = [%s]\n' "${peers#,}" >/setup/shared/peers.toml
     groups: {}
@@ -112,6 +116,7 @@ graph:
         file-0: |
           #!/bin/sh
           # Writes the genesis and the list of peers to /setup/shared, and a new signer key and node key to /setup/<ordinal>.
+          # A twin gets only a node key; `twins.share: [keystore, signer]` adds the signer of its member.
           set -eu
           geth() { command geth --verbosity 1 --cache 16 "$@"; }
           address() { grep -o '"address":"[0-9a-f]*' "$1"/keystore/* | cut -d '"' -f 4; }
@@ -143,17 +148,20 @@ graph:
           END
 
           geth init --datadir /tmp/chain /setup/shared/genesis.json
+          ordinal=0
+          for signer; do
+            cp -R "/tmp/signers/$signer/keystore" /setup/$ordinal/
+            echo "0x$signer" >/setup/$ordinal/signer
+            ordinal=$((ordinal + 1))
+          done
           ordinal=0 peers=
-          for host in $ORRERY_MEMBERS; do
-            cp -R "/tmp/signers/$1/keystore" /setup/$ordinal/
-            echo "0x$1" >/setup/$ordinal/signer
+          for host in $ORRERY_MEMBERS $ORRERY_TWINS; do
             # A start without peers creates a node key and prints its public key.
             enode=$(geth --datadir /tmp/chain --networkid 1337 --nodiscover --nat none --maxpeers 0 --port 0 --ipcdisable \
               --exec admin.nodeInfo.enode console)
             mv /tmp/chain/geth/nodekey /setup/$ordinal/
             peers="$peers,${enode%@*}@$host:30303\""
             ordinal=$((ordinal + 1))
-            shift
           done
           printf '[Node.P2P]\nStaticNodes = [%s]\n' "${peers#,}" >/setup/shared/peers.toml
       metadata: {labels: {orrery.dev/group: member, owner: network geth-clique custom}, name: member-files, namespace: orrery-geth-clique}
@@ -197,7 +205,7 @@ graph:
               - args:
                   - workloads/setup/main.ts
                   - store
-                  - '{"namespace":"orrery-geth-clique","members":5,"inputs":"{\"network.files./setup.sh\":\"sha256:e8db492a5b227ba8\",\"network.replicas\":\"5\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\"}"}'
+                  - '{"namespace":"orrery-geth-clique","members":5,"inputs":"{\"network.files./setup.sh\":\"sha256:d12472a28432dbd2\",\"network.replicas\":\"5\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\"}"}'
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: orrery-store
@@ -252,7 +260,7 @@ graph:
                 projected: {sources: [{serviceAccountToken: {path: token}}, {configMap: {items: [{key: ca.crt, path: ca.crt}], name: kube-root-ca.crt}}]}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-setup-record:
       data:
-        stored-setup: '{"network.files./setup.sh":"sha256:e8db492a5b227ba8","network.replicas":"5","network.setup.command":"sha256:d7fb9666d3fad0ce"}'
+        stored-setup: '{"network.files./setup.sh":"sha256:d12472a28432dbd2","network.replicas":"5","network.setup.command":"sha256:d7fb9666d3fad0ce"}'
       metadata: {labels: {owner: setup geth-clique setup}, name: stored-setup, namespace: orrery-geth-clique}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:Service::network-member-service:
       metadata:
@@ -277,7 +285,7 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: geth-clique, app.kubernetes.io/name: custom, orrery.dev/group: member}}
         serviceName: member
         template:
-          metadata: {annotations: {orrery.dev/configuration: 149ef0fa1db3}, labels: {orrery.dev/group: member, owner: network geth-clique custom}}
+          metadata: {annotations: {orrery.dev/configuration: fca1dc6b625b}, labels: {orrery.dev/group: member, owner: network geth-clique custom}}
           spec:
             automountServiceAccountToken: false
             containers:
