@@ -226,6 +226,12 @@ export type PlannedRequest = z.output<typeof plannedRequest>;
 export const twinPods = ({ endpoints }: Pick<RunSpec, "endpoints">): string[] =>
   endpoints.filter(isTwin).map(({ pod }) => pod);
 
+/** Returns the voting weight of the members with twins, divided by all weight. */
+export function twinShare(members: readonly Endpoint[]): number {
+  const weightOf = (some: readonly Endpoint[]): number => some.reduce((sum, { weight = 0 }) => sum + weight, 0);
+  return weightOf(members.filter(isTwin)) / weightOf(members);
+}
+
 /** Longest a connector may compare itself with a raw sender before it joins, ms; see `barrierLimitMs` in time-limits.ts. */
 export const referenceLimitMs = 140_000;
 

@@ -1,6 +1,5 @@
 import { formatRatio } from "../../analysis/report/format.ts";
-import type { Endpoint, FaultEvidence } from "../../schema/run.ts";
-import { isTwin } from "../../schema/validators.ts";
+import { type Endpoint, type FaultEvidence, twinShare } from "../../schema/run.ts";
 import type { FinalBlocks } from "./agreement.ts";
 import { type Peak, Timeline } from "./heights.ts";
 import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";
@@ -8,12 +7,6 @@ import { normalized } from "./transaction-watch.ts";
 
 /** A copy follows the chain if it has the blocks that the honest members had this much earlier. */
 const slackMs = 3_000;
-
-/** Returns the voting weight of the members with twins, divided by all weight. */
-export function twinShare(members: readonly Endpoint[]): number {
-  const weightOf = (some: readonly Endpoint[]): number => some.reduce((sum, { weight = 0 }) => sum + weight, 0);
-  return weightOf(members.filter(isTwin)) / weightOf(members);
-}
 
 /** Returns a clause that compares the Byzantine share of the voting weight with a third, which is the limit of BFT protocols only. */
 export function byzantineShare(members: readonly Endpoint[], depth: number): string {

@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { seenIn } from "../../analysis/break/seen.ts";
 import { recordOf } from "../../analysis/compare/runs.ts";
-import { twinShare } from "../../checkers/chain/twins.ts";
 import { type InputError, refusal } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import { twinShare } from "../../schema/run.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { systemOf } from "../../schema/systems/index.ts";
@@ -48,7 +48,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     return this.#studyRun(settings, outcome, { tookMs: performance.now() - beganMs, deployed });
   }
 
-  /** @throws InputError if a chain may be damaged and holds the user's data, which a study never destroys */
+  /** @throws InputError if a network with blocks may be damaged and holds the user's data, which a study never destroys */
   async #replaceNetwork(loaded: LoadedExperiment, run: string): Promise<void> {
     if (this.wasDeployed === undefined) {
       await this.request(loaded, run);
@@ -56,7 +56,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     }
     if (this.ownsData) return await this.renew(loaded);
     const { name, network } = loaded.experiment;
-    if (systemOf(network).hasBlocks) throw deployedAlready(name, "the next run needs a new chain, so the study");
+    if (systemOf(network).hasBlocks) throw deployedAlready(name, "the next run needs a new one, so the study");
     this.session.console.warn(
       `the previous run had a violation, which can affect the next run; the network is kept because it was deployed before the study`,
     );

@@ -149,7 +149,7 @@ describe("a run that needs a new network", () => {
   });
 
   test("never destroys a network that was deployed before the study", async () => {
-    const refused = [expect.stringContaining("is already deployed, and the next run needs a new chain")];
+    const refused = [expect.stringContaining("is already deployed, and the next run needs a new one")];
     expect(await prepare("examples/study-twins.yaml", true)).toEqual(refused);
     expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: true })).toEqual(refused);
     expect(await prepare("examples/study-kv.yaml", true)).toEqual(["warn", "run"]);
