@@ -124,11 +124,12 @@ export class FinalBlocks {
       ...(which === "last" ? [] : [highest]),
       ...tips,
     ]);
+    const isRejoined = (height: number) => height > highest && branches.every((one) => rowsAt(height, one).length > 0);
     const rows = [...shown]
       .sort((one, other) => one - other)
       .filter((height) => this.#finals.has(height))
       .map((height) => [
-        `${height}${height < lowest && isExact ? " (shared)" : ""}`,
+        `${height}${(height < lowest ? isExact : isRejoined(height)) ? " (shared)" : ""}`,
         ...branches.map(
           (branch) => [...new Set(rowsAt(height, branch).map((row) => short(this.#row(row).hash)))].join(", ") || "–",
         ),

@@ -162,6 +162,7 @@ describe("the judgement", () => {
       "the chain forked at height 11: member-1 and member-2 finalized block main-11, but member-3 finalized block other-11",
       "member-3 replaced its final block at height 11 after the partition healed; twins have 25 % of the voting weight, less than a third (the limit of BFT protocols, which finality by depth need not meet)",
     ]);
+    expect(violations[0]?.proof?.rows.at(-1)?.[0]).toMatch(/^\d+ \(shared\)$/);
   });
 
   test.each<[string, Parameters<typeof judgeWith>[1], string]>([
