@@ -3,7 +3,7 @@ schema: orrery/study/v1
 experiment: cometbft.yaml
 set:
   network.twins: {of: [0], share: [config/priv_validator_key.json]}
-  network.chain.settle: 20s                                        # a forked member never catches up
+  network.chain.settle: 20s
   faults: [{at: {blocks: 2}, for: 12s, kind: partition, links: twins}]
   workload.phases: {warmup: 1s, measure: 25s}
   workload.timeout: 20s

@@ -145,6 +145,7 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
         "examples/geth-clique.yaml",
         "network.twins={of: [0], share: [keystore, signer]}",
         "faults=[{at: 2s, for: 30s, kind: partition, links: twins}]",
+        "workload.phases.measure=55s",
       );
       expectVerdict(outcome, "fail");
       const cause = expect.stringMatching(
