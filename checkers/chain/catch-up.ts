@@ -119,7 +119,7 @@ export function judgeCatchUp(
   const detail = `${formatMs(run.settings.settleMs)} after the load, ${stuck.length > 1 ? first.endpoint.pod : "it"} ${where} while the chain was at ${finals.at(endMs)}`;
   found.violations.push({
     kind: "stuck-member",
-    cause: found.violations.length > 0 ? cause : `${cause}: ${detail}`, // after a fork, the heights add nothing
+    cause: `${cause}: ${detail}`,
     text: `${cause}: ${detail}`,
     atMs: Math.round(Math.min(last.atMs, waitFromMs) - run.measureFromMs),
     proof: {
