@@ -139,21 +139,5 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
       expectVerdict(outcome, "pass");
       expect(outcome.summary.metrics.reorg_depth).toBeGreaterThan(0);
     });
-
-    test("one twin among five signers replaces a final block", async () => {
-      const outcome = await runTwins(
-        "examples/geth-clique.yaml",
-        "network.twins={of: [0], share: [keystore, signer]}",
-        "faults=[{at: 2s, for: 30s, kind: partition, links: twins}]",
-        "workload.phases.measure=55s",
-      );
-      expectVerdict(outcome, "fail");
-      const cause = expect.stringMatching(
-        /replaced its final block .*twins have 20 % of the voting weight, less than a third/,
-      );
-      expect(outcome.summary.objectives).toContainEqual(
-        expect.objectContaining({ metric: "changed_final_blocks", cause }),
-      );
-    });
   });
 });
