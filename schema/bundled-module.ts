@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { isBuiltin } from "node:module";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
+import { brotliCompressSync, constants } from "node:zlib";
 
 const importedTypes = /\bimport\s+type\b[^;"']*["'][^"']+["']/g;
 const imports = /\b(?:from|import)\s*\(?\s*["']([^"']+)["']/g;
@@ -29,4 +30,21 @@ export function bundledModule(file: string, external: readonly string[] = []): s
   if (missing.length > 0) throw new Error(`${missing.join(", ")} cannot be found`);
   if (status !== 0) throw new Error(said.trim());
   return stdout;
+}
+
+/**
+ * Wraps a bundled connector in a smaller module that extracts and imports it, so stored runs and drivers need no second format.
+ * It extracts to a file because bundled CommonJS code calls `createRequire(import.meta.url)`, which rejects data URLs.
+ */
+export function compressedModule(code: string): string {
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 9 }; // the default takes seconds per MiB
+  return `import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { pathToFileURL } from "node:url";
+import { brotliDecompressSync } from "node:zlib";
+const folder = mkdtempSync(tmpdir() + "/orrery-connector-");
+const file = folder + "/connector.mjs";
+writeFileSync(file, brotliDecompressSync(Buffer.from("${brotliCompressSync(code, { params }).toString("base64")}", "base64")));
+export const { connect } = await import(pathToFileURL(file).href).finally(() => rmSync(folder, { recursive: true }));
+`;
 }

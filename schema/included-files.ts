@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { dirname, isAbsolute, resolve } from "node:path";
 import { type Document, isMap, isPair, isScalar, type Scalar, visit } from "yaml";
-import { bundledModule, standsAlone } from "./bundled-module.ts";
+import { bundledModule, compressedModule, standsAlone } from "./bundled-module.ts";
 import { InputError, messageOf, refusal } from "./errors.ts";
 import { decodeText } from "./yaml-text.ts";
 
@@ -10,6 +10,8 @@ import { decodeText } from "./yaml-text.ts";
 const mostBytes = 2 ** 20;
 /** The ConfigMap with a connector's module also holds the run. */
 const mostOfModule = 512 * 2 ** 10;
+/** A larger bundle is refused without an attempt to compress it. */
+const maxBundleBytes = 4 * 2 ** 20;
 
 /**
  * Puts the content of other files where a document names them, `connector: !file redis.ts`, and the absolute paths of the folders
@@ -80,9 +82,15 @@ const tooLarge = (path: string, bytes: number, at: string): InputError =>
 function moduleIn(path: string, bytes: Buffer, at: string): string {
   try {
     const text = decodeText(bytes, path);
-    const whole = standsAlone(text) ? text : bundledModule(path);
+    const whole = standsAlone(text) && text.length <= mostOfModule ? text : bundledModule(path);
     if (whole.length <= mostOfModule) return whole;
-    throw new Error(`with its imports it has ${whole.length} characters, and the limit is ${mostOfModule}`);
+    const size = Buffer.byteLength(whole);
+    const fix = "Import fewer or smaller packages.";
+    if (size > maxBundleBytes)
+      throw refusal(at, `${path} has ${size} bytes with its imports; the limit is ${maxBundleBytes}.`, fix);
+    const compressed = compressedModule(whole);
+    if (compressed.length <= mostOfModule) return compressed;
+    throw refusal(at, `${path} has ${compressed.length} bytes after compression; the limit is ${mostOfModule}.`, fix);
   } catch (error) {
     if (error instanceof InputError) throw error;
     const fix = "Fix its imports, or install the packages next to it.";
