@@ -12,8 +12,8 @@ export interface Happened {
   readonly leaderMs: number;
 }
 
-/** Tells when a network breaks by its faults, or that it does not. */
-export type Weakness = (faults: readonly Happened[], random: () => number) => number | undefined;
+/** Returns when the faults damage the network, null if the evidence does not show the time, or undefined without damage. */
+export type Weakness = (faults: readonly Happened[], random: () => number) => number | null | undefined;
 
 /** A network that was never deployed. Its killed members come back within some seconds, and others elect a leader within one or two. */
 export class SimulatedFaults {
@@ -21,6 +21,7 @@ export class SimulatedFaults {
   readonly #random: () => number;
   /** Numbers of the runs, from 0, in which the machine had no CPU left. */
   readonly #isBusy: (run: number) => boolean;
+  #isDamaged = false;
   runs = 0;
 
   constructor(weaknesses: Readonly<Record<string, Weakness>>, seed: number, isBusy = (_: number) => false) {
@@ -45,7 +46,9 @@ export class SimulatedFaults {
       broken,
       faults: happened.map(({ name, kind, ...times }) => ({ kind, whom: name, ...times })),
     };
-    return { run: `run-${this.runs}`, seen, tookMs: measureMs + 15_000 };
+    const deployMs = this.#isDamaged ? 25_000 : 0;
+    this.#isDamaged = broken.length > 0;
+    return { run: `run-${this.runs}`, seen, tookMs: measureMs + 15_000 + deployMs };
   }
 
   #happen({ choice, atMs, forMs }: TimedFault, laterMs: number): Happened {
