@@ -43,6 +43,7 @@ const families = {
 
 function measure(weakness: Weakness, seed: number) {
   const network = new SimulatedFaults({ "lost-writes": weakness }, seed);
+  network.redeployMs = 25_000;
   const search = new FaultSearch({ seed, choices, atOnce: 2, recoverMs: 15_000, forMs: limitMs, allows: () => true });
   const times = { foundMs: limitMs, shortMs: limitMs };
   for (let next = search.next; next !== undefined && times.shortMs === limitMs; next = search.next) {

@@ -22,6 +22,8 @@ export class SimulatedFaults {
   /** Numbers of the runs, from 0, in which the machine had no CPU left. */
   readonly #isBusy: (run: number) => boolean;
   #isDamaged = false;
+  /** The time for replacing a damaged network before the next run. */
+  redeployMs = 0;
   runs = 0;
 
   constructor(weaknesses: Readonly<Record<string, Weakness>>, seed: number, isBusy = (_: number) => false) {
@@ -46,7 +48,7 @@ export class SimulatedFaults {
       broken,
       faults: happened.map(({ name, kind, ...times }) => ({ kind, whom: name, ...times })),
     };
-    const deployMs = this.#isDamaged ? 25_000 : 0;
+    const deployMs = this.#isDamaged ? this.redeployMs : 0;
     this.#isDamaged = broken.length > 0;
     return { run: `run-${this.runs}`, seen, tookMs: measureMs + 15_000 + deployMs };
   }
