@@ -97,6 +97,10 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
           "Deploy everything that these kinds of faults need, so that later runs with them do not change the network. `start` also prepares for downtimes.",
         examples: [["partition", "start"]],
       }),
+    stopOnViolation: z.boolean().optional().meta({
+      description:
+        "End the run as soon as a checker sees a violation during the load, such as a fork. Lost writes are detected only after the load.",
+    }),
     actions: z
       .array(actionSchema(upgrade, requestActionSchema(definition.roles)))
       .max(64)

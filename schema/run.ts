@@ -202,6 +202,8 @@ export const runSpecSchema = z.strictObject({
     .optional(),
   /** The names of the project's own checkers that judge this run. */
   checkers: z.array(z.string()).optional(),
+  /** The load ends when a worker reports a violation. */
+  stopOnViolation: z.literal(true).optional(),
   /** Lines that members write are kept, up to so many bytes; absent where they are not. */
   logs: z.strictObject({ limitBytes: z.int().positive() }).optional(),
   conductorUrl: z.url(),
@@ -277,6 +279,8 @@ export const progressSchema = z.strictObject({
   p99Ms: z.number().min(0).nullable(),
   /** The block height of each member, or null while it does not answer; reported by the first worker if members keep blocks. */
   heights: z.array(z.number().nullable()).optional(),
+  /** A checker has seen a violation that no objective can allow. */
+  violation: z.literal(true).optional(),
 });
 export type Progress = z.output<typeof progressSchema>;
 

@@ -72,6 +72,7 @@ export function record(
   };
   const following = Promise.all(watched.map(follow));
 
+  const hasConflict = (): boolean => index === 0 && finalHashes.size > finalHeights.size;
   let [waitFromUs, target] = [0, -1];
   return {
     completed: (operation) => {
@@ -80,12 +81,14 @@ export function record(
       if (!operation.outcome.ok) failedAtUs = Math.max(failedAtUs, operation.intendedUs);
     },
     ...(index === 0 && {
-      progress: () => ({ heights: watched.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)) }),
+      progress: () => ({
+        heights: watched.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)),
+        ...(hasConflict() && { violation: true }),
+      }),
     }),
     afterLoad: async () => {
       waitFromUs = clock.nowUs();
       target = highestFinal();
-      const hasConflict = (): boolean => index === 0 && finalHashes.size > finalHeights.size;
       // Transactions that failed after the last final block are a sign of a halt, and the wait shows whether it ends.
       const isSettled = (): boolean =>
         hasConflict() ||

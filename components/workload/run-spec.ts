@@ -73,6 +73,7 @@ export function planRun(experiment: Experiment, run: string, place: RunPlace): R
       : { members: systemOf(experiment.network).members(experiment.network) }),
     ...checkerPlans(experiment).reduce((all, { spec }) => Object.assign(all, spec), {}),
     ...(checkers.length > 0 && { checkers }),
+    ...(experiment.stopOnViolation && { stopOnViolation: true }),
     ...(place.linkAgents === undefined ? {} : { linkAgents: { ...place.linkAgents, ...profileOf(experiment, place) } }),
     ...(place.memberAgents && { memberAgents: place.memberAgents }),
     ...(keepsLogs(experiment) && { logs: { limitBytes: logLimitBytes } }),

@@ -42,6 +42,8 @@ export class Run {
   /** Undefined until the run begins. */
   #faults: ScheduledFaults | undefined;
   #problem: string | undefined;
+  /** The load is ending because of a violation. Unlike after `stop`, the workers still deliver their results. */
+  #endsEarly = false;
 
   constructor(specText: string, state: RunState | undefined, store: RunStore, dependencies: RunDependencies) {
     this.spec = runSpecSchema.parse(JSON.parse(specText));
@@ -88,11 +90,13 @@ export class Run {
     return startAtMs;
   }
 
-  /** @throws Refused when the run is over, so that its worker puts no more load on the network */
+  /** @throws Refused when the run is over or ends early, so that its worker puts no more load on the network */
   progress(index: number, progress: Progress): void {
     this.#worker(index);
     this.#assertWanted();
     this.#notice(index).progress = progress;
+    this.#endsEarly ||= this.spec.stopOnViolation === true && progress.violation === true;
+    if (this.#endsEarly) throw new Refused(410, `run ${this.spec.run} ends early because of a violation`);
   }
 
   /** @throws Refused when the run is over and the file is not one it has, unchanged */
@@ -243,7 +247,7 @@ export class Run {
     const late = sleep(Math.max(0, limitMs), undefined, { signal }).catch(() => undefined);
     await Promise.race([this.#allDone.promise, late]);
     timer.abort();
-    await Promise.race([faults.done, sleep(faultGraceMs)]);
+    if (!this.#endsEarly) await Promise.race([faults.done, sleep(faultGraceMs)]);
     this.#over.abort();
     const logs = await endLogs();
     await this.#complete({ ...(await faults.end()), ...(logs && { logs }) });

@@ -153,6 +153,12 @@ export class Load {
     this.#stopped.abort();
   }
 
+  /** Ends the load at once: operations in flight count as timed out. */
+  abandon(): void {
+    this.stop();
+    for (const flight of this.#flights) flight.giveUp();
+  }
+
   /** @throws whatever a connector's operation threw: a defect, not an outcome. */
   async run(): Promise<void> {
     const { arrival } = this.#plan.spec;

@@ -147,6 +147,7 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
   const load = new Load(plan, session.connector, clock, observers, telemetry?.beginSpan);
   const stopLoad = (): void => load.stop();
   session.stop.addEventListener("abort", stopLoad, { once: true });
+  if (spec.stopOnViolation) session.unwanted.signal.addEventListener("abort", () => load.abandon(), { once: true });
 
   const ended = new AbortController();
   session.over.addEventListener("abort", () => ended.abort(), { once: true });

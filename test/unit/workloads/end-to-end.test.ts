@@ -184,3 +184,19 @@ test("a spec that cannot be used is exit 3, a run that refuses the worker exit 4
   expect(await stranger.exitCode()).toBe(4);
   expect(stranger.output).toContain("401");
 });
+
+test("with stopOnViolation, a reported violation ends the load and the faults, and the results are delivered", async () => {
+  const phases = { warmupMs: 0, measureMs: 600_000, cooldownMs: 0 };
+  const faults = [{ index: 0, kind: "kill" as const, atMs: 500_000, target: { ordinals: [2] } }];
+  const spec = stage.publish({ phases, faults, stopOnViolation: true });
+  const conductor = await stage.startConductor();
+  const driver = await stage.startDriver(spec);
+  const lastProgress = async () => (await stage.status(spec.run)).workers[0]?.progress;
+  await until(async () => ((await lastProgress())?.completed ?? 0) > 50);
+  const body = JSON.stringify({ ...(await lastProgress()), violation: true });
+  expect((await stage.ask(spec.run, "workers/0/progress", { method: "POST", body })).status).toBe(410);
+  expect(await driver.exitCode(), driver.output).toBe(0);
+  expect((await stage.untilComplete(spec.run, conductor)).faults).toMatchObject([{ applied: false }]);
+  expect((await stage.status(spec.run)).problem).toBeUndefined();
+  expect((await stage.workerResult(spec.run)).phases.map(({ name }) => name)).toEqual(["warmup", "measure"]);
+});
