@@ -56,10 +56,9 @@ export function lateStartProblems(written: readonly (Fault | LinkFault)[], membe
 /**
  * Rejects faults that must overlap on one member: each would undo the other, so neither could be verified. Faults that
  * can choose among members avoid each other.
- *
- * @param composes Allows a crash to end a fault that has lasted long enough to be verified.
+ * A crash may end a fault that has lasted long enough to be verified.
  */
-export function meetingProblems(written: readonly (Fault | LinkFault)[], members: number, composes = true): Finding[] {
+export function meetingProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
   const faults = written.flatMap((fault, position) => {
     if (!("target" in fault)) return [];
     if (faultTraits[fault.kind].startsLate) return { ...fault, at: -1, for: fault.at + 1, position };
@@ -67,7 +66,6 @@ export function meetingProblems(written: readonly (Fault | LinkFault)[], members
   });
   /** When `other` stops blocking `fault`. Once a crash has ended it on all its members, only that crash counts. */
   const freeAt = (other: Fault, fault: Fault): number => {
-    if (!composes) return endOf(other);
     if (ends(other, fault)) return other.at + verificationMs;
     const own = ordinalsOf(other);
     const crashes =

@@ -25,6 +25,8 @@ const usualMs = { back: 4_000, leader: 2_000 };
 export class Experience {
   readonly runs: Tried[] = [];
   spentMs = 0;
+  /** Medians over the runs so far, by fault kind and quantity. */
+  readonly #medians = new Map<string, number>();
 
   add(schedule: Schedule, made: Made): Tried {
     const usualMs = schedule.measureMs + this.besideLoadMs;
@@ -32,6 +34,7 @@ export class Experience {
     const tried = { ...made, schedule, tookMs };
     this.runs.push(tried);
     this.spentMs += tookMs;
+    this.#medians.clear();
     return tried;
   }
 
@@ -52,27 +55,28 @@ export class Experience {
   /** When everything that a fault did will be undone, as far as earlier ones tell. */
   endOf({ choice, atMs, forMs }: TimedFault): number {
     if (choice.lasts) return atMs + (forMs ?? 0);
-    const restartMs = this.#usual(
-      choice.fault.kind,
-      ({ backMs, downMs = 0 }) => backMs && backMs - downMs,
-      usualMs.back,
-    );
-    return atMs + (forMs ?? 0) + restartMs;
+    return atMs + (forMs ?? 0) + this.#usual(choice.fault.kind, "back");
   }
 
   /** Time from a fault to the next leader. */
   leaderMs({ kind }: TimedFault["choice"]["fault"]): number {
-    return this.#usual(kind, ({ leaderMs }) => leaderMs, usualMs.leader);
+    return this.#usual(kind, "leader");
   }
 
-  #usual(kind: string, pick: (fault: Seen["faults"][number]) => number | null, otherwise: number): number {
+  #usual(kind: string, what: keyof typeof usualMs): number {
+    const known = this.#medians.get(`${kind} ${what}`);
+    if (known !== undefined) return known;
+    const pick = ({ backMs, downMs = 0, leaderMs }: Seen["faults"][number]) =>
+      what === "leader" ? leaderMs : backMs && backMs - downMs;
     const times = this.runs.flatMap(({ seen }) =>
       seen.faults.flatMap((fault) => {
         const ms = fault.kind === kind ? pick(fault) : null;
         return ms === null || fault.atMs === null ? [] : ms - fault.atMs;
       }),
     );
-    return times.length === 0 ? otherwise : median(times);
+    const ms = times.length === 0 ? usualMs[what] : median(times);
+    this.#medians.set(`${kind} ${what}`, ms);
+    return ms;
   }
 }
 

@@ -19,76 +19,89 @@ export interface SearchPlan {
 }
 
 /** Before the first fault, so that there is something to lose. */
-export const firstMs = 4_000;
-/** Faults of one run begin until then; sooner in the first one, since most bugs need no more than a fault or two. */
-const lastMs = { first: 18_000, usual: 60_000 };
-const lengthsMs = [5_000, 3_000, 10_000];
-/** After so many faults, one close to the other, the network has time to recover. */
-const mostInARow = 3;
+export const firstMs = 3_000;
+/** The latest start of a fault. The first run is short, because most bugs need no more than a fault or two. */
+const lastMs = { first: 30_000, usual: 75_000 };
+/** The durations to choose from, the shortest first. Each side of a partition of twins needs time to finalize a block. */
+export const lengthsOf = ({ separatesTwins }: FaultChoice): number[] =>
+  separatesTwins ? [10_000, 15_000, 30_000] : [3_000, 3_000, 5_000, 5_000, 10_000];
+/** After this many faults in close succession, the network gets time to recover. */
+const mostInARow = 8;
 
-/** A fault, and when it comes by the one before it. */
+/** A fault, and its place in time relative to the one before it. */
 interface Step {
   readonly choice: FaultChoice;
   readonly gap: Gap;
 }
 
-/** Adds up what speaks against a step; the lowest is taken. */
-const costs = { tried: 1.5, known: 1.5, another: 1, gap: { back: 0, during: 0.5, later: 2 }, chance: 1 } as const;
+/** Relative chances of exposing a bug, chosen with scripts/benchmark-search.ts. A pair of faults of rank 0 has 1. */
+const weights = {
+  /** A fault of rank 0 by itself. */
+  single: 3,
+  /** The factor for each rank of the two faults of a pair. */
+  pairRank: 0.35,
+  /** The factor for the same fault twice, which interrupts the recovery from itself. */
+  same: 2,
+  /** The factor for each earlier attempt. */
+  retry: 0.3,
+  /** The factor for a fault that waits until the network has recovered, which takes time. */
+  later: 0.5,
+  /** The largest random factor, so that seeds differ. */
+  jitter: 1.5,
+} as const;
 
 /** A member that starts late is down from the beginning, so its start is the first fault of a run. */
 const startsLate = ({ fault }: FaultChoice): boolean => faultTraits[fault.kind].startsLate === true;
 
 /** Twins that are already separated cannot be separated again in the same way. */
 const canFollow = ({ choice, gap }: Step, before: FaultChoice): boolean =>
-  !startsLate(choice) && !(gap === "during" && choice === before && choice.lengthsMs !== undefined);
+  !startsLate(choice) && !(gap === "during" && choice === before && choice.separatesTwins);
 
 const stepName = (before: FaultChoice | undefined, { choice, gap }: Step): string =>
   `${before?.name ?? ""}, ${gap}: ${choice.name}`;
 
 /**
- * Draws the faults of a run. Most bugs need a fault while the network still deals with another one, so each is placed by the one
- * before it: pairs that were not tried yet come first, and of these the ones that hit a leader again as soon as the former one
- * is back.
+ * Draws the faults of a run. Each next fault is the one with the best estimated chance of exposing a bug, either by itself or
+ * together with the fault before it. Attempts lower that chance, which spreads the search over members and pairs of faults.
  */
 export function drawSchedule(plan: SearchPlan, experience: Experience, random: () => number): Schedule {
   const tried = triedSteps(experience);
-  const refused = new Set<string>();
   const faults: TimedFault[] = [];
-  for (;;) {
-    const before = faults.at(-1);
-    const row = faults.slice(faults.findLastIndex(({ gap }) => gap === "later"));
-    const steps = plan.choices
-      .flatMap((choice) => gaps.map((gap): Step => ({ choice, gap })))
-      .filter((step) => !refused.has(`${faults.length} ${stepName(before?.choice, step)}`))
-      .filter((step) => isFair(step, row) && (before === undefined || canFollow(step, before.choice)))
-      .map((step) => ({ step, cost: costOf(step, before?.choice, tried) + costs.chance * random() }));
-    const next = steps.reduce<(typeof steps)[number] | undefined>(
-      (best, one) => (one.cost < (best?.cost ?? Number.POSITIVE_INFINITY) ? one : best),
-      undefined,
-    )?.step;
-    if (next === undefined) break;
-    const fault = placed(next, faults, { plan, experience, random });
-    if (fault.atMs > (experience.runs.length === 0 ? lastMs.first : lastMs.usual)) break;
-    const name = stepName(before?.choice, next);
-    const lasting = faults.filter((one) => experience.endOf(one) > fault.atMs).length;
-    if (lasting >= plan.atOnce || !plan.allows([...faults, fault])) {
-      refused.add(`${faults.length} ${name}`);
-      continue;
+  const steps = plan.choices.flatMap((choice) => gaps.map((gap): Step => ({ choice, gap })));
+  const firstThatFits = (candidates: readonly { readonly step: Step }[]): TimedFault | undefined => {
+    for (const { step } of candidates) {
+      const fault = placed(step, faults, { plan, experience, random });
+      const lasting = faults.filter((one) => experience.endOf(one) > fault.atMs).length;
+      if (lasting < plan.atOnce && plan.allows([...faults, fault])) return fault;
     }
+    return undefined;
+  };
+  for (;;) {
+    const before = faults.at(-1)?.choice;
+    const row = faults.slice(faults.findLastIndex(({ gap }) => gap === "later"));
+    const candidates = steps
+      .filter((step) => isFair(step, row) && (before === undefined || canFollow(step, before)))
+      .map((step) => ({ step, chance: chanceOf(step, before, tried) * weights.jitter ** random() }))
+      .sort((one, other) => other.chance - one.chance);
+    const fault = firstThatFits(candidates);
+    if (fault === undefined || fault.atMs > (experience.runs.length === 0 ? lastMs.first : lastMs.usual)) break;
     faults.push(fault);
-    for (const one of [name, next.choice.name]) tried.set(one, (tried.get(one) ?? 0) + 1);
+    countAttempt(tried, before, fault);
   }
   return { faults, measureMs: lengthFor(faults, experience, plan.recoverMs), load: 1 };
 }
 
-/** Counts the tries of each fault, and of each pair of faults in a row, in runs that tell something. */
+function countAttempt(tried: Map<string, number>, before: FaultChoice | undefined, step: Step): void {
+  for (const name of [stepName(before, step), step.choice.name]) tried.set(name, (tried.get(name) ?? 0) + 1);
+}
+
+/** Counts the attempts of each fault, and of each pair of consecutive faults, in conclusive runs. */
 function triedSteps({ runs }: Pick<Experience, "runs">): Map<string, number> {
   const tried = new Map<string, number>();
-  for (const { schedule, seen } of runs) {
-    if (!seen.tells) continue;
+  for (const { schedule, seen } of runs.filter(({ seen }) => seen.tells || seen.broken.length > 0)) {
     schedule.faults.forEach((fault, index) => {
-      const names = [stepName(schedule.faults[index - 1]?.choice, fault), fault.choice.name];
-      for (const name of names) tried.set(name, (tried.get(name) ?? 0) + 1);
+      const isCancelled = !seen.tells && seen.faults[index]?.atMs === null;
+      if (!isCancelled) countAttempt(tried, schedule.faults[index - 1]?.choice, fault);
     });
   }
   return tried;
@@ -103,16 +116,13 @@ const isFair = ({ choice, gap }: Step, row: readonly TimedFault[]): boolean =>
   gap === "later" ||
   (row.length > 0 && row.length < mostInARow && !(choice.forgets && row.some((fault) => fault.choice.forgets)));
 
-function costOf(step: Step, before: FaultChoice | undefined, tried: ReadonlyMap<string, number>): number {
+function chanceOf(step: Step, before: FaultChoice | undefined, tried: ReadonlyMap<string, number>): number {
+  const untried = (name: string): number => weights.retry ** (tried.get(name) ?? 0);
   const { choice, gap } = step;
-  const isAnother = before !== undefined && choice !== before;
-  return (
-    costs.tried * (tried.get(stepName(before, step)) ?? 0) +
-    (isAnother ? costs.another : 0) +
-    (tried.has(choice.name) ? costs.known : 0) +
-    costs.gap[gap] +
-    choice.rank
-  );
+  const single = weights.single * 2 ** -choice.rank * untried(choice.name);
+  if (before === undefined || gap === "later") return single * weights.later;
+  const pair = weights.pairRank ** (before.rank + choice.rank) * untried(stepName(before, step));
+  return single + pair * (choice === before ? weights.same : 1);
 }
 
 interface Means {
@@ -124,7 +134,7 @@ interface Means {
 function placed({ choice, gap }: Step, faults: readonly TimedFault[], { plan, experience, random }: Means): TimedFault {
   const before = faults.at(-1);
   const overMs = Math.max(0, ...faults.map((fault) => experience.endOf(fault)));
-  const soonMs = 200 + 1_800 * random();
+  const soonMs = 200 + 1_300 * random();
   const atMs =
     before === undefined
       ? firstMs
@@ -133,7 +143,7 @@ function placed({ choice, gap }: Step, faults: readonly TimedFault[], { plan, ex
         : gap === "during"
           ? before.atMs + experience.leaderMs(before.choice.fault) + soonMs
           : overMs + plan.recoverMs / 2;
-  const lengths = choice.lengthsMs ?? lengthsMs;
+  const lengths = lengthsOf(choice);
   const forMs = lengths[Math.floor(random() * lengths.length)] ?? 5_000;
   const lasts = choice.lasts || (choice.mayLast === true && random() < 0.5);
   return {

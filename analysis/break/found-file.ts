@@ -20,7 +20,7 @@ export function foundFile(source: string, { what, text, ...counted }: Omit<Found
     const value = tree.get(section, true);
     if (tree.has(section) && (!isMap(value) || value.items.length === 0)) tree.delete(section);
   }
-  tree.delete("prepareFor");
+  for (const field of ["prepareFor", "stopOnViolation"]) tree.delete(field);
   const lines = [`${wordsOf(what)} ${shareText(counted)}: ${text}.`, `Found by \`orrery study ${study}\`.`];
   const own = String(document).replace(/^(#.*\n|\n)+/, ""); // what stood there was about other faults
   return `${lines.map((line) => `# ${line.replaceAll("\n", " ")}\n`).join("")}${own}`;

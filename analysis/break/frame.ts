@@ -48,6 +48,7 @@ export function frameOf(experiment: Experiment, choices: readonly FaultChoice[] 
       "workload.phases.warmup": seconds(Math.min(phases.warmup, 3_000)),
       ...(experiment.actions.length > 0 && { actions: "[]" }),
       observe: "{}",
+      stopOnViolation: "true",
       objectives: listText(objectives),
     },
     ...(load && { load }),

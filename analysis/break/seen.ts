@@ -25,7 +25,8 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">, 
   const { verdict, reasons, faults } = summary;
   if (whole === null) return { tells: false, broken: [], faults: [] };
   const since = (atMs: number | null): number | null => (atMs === null ? null : Math.round(atMs - whole.measureFromMs));
-  const serving = recovers(whole, recoverMs);
+  const isComplete = whole.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));
+  const serving = isComplete ? recovers(whole, recoverMs) : "unknown";
   const isDoubted = verdict === "invalid" && reasons.some(({ check }) => !ofFaults.includes(check));
   return {
     tells: !isDoubted && serving !== "unknown",
@@ -33,11 +34,12 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">, 
       ...violations(summary),
       ...crashes(summary, whole),
       ...(typeof serving === "object" ? [serving] : []),
-      ...missed(summary),
+      ...(isComplete ? missed(summary) : []),
     ],
     faults: faults.map((fault) => ({
       kind: fault.kind,
       whom: meantText(fault),
+      ...(fault.members.length > 0 && { pods: fault.members.map(({ pod }) => pod) }),
       atMs: fault.applied ? since(fault.actedAtMs) : null,
       backMs: since(endOfFault(fault)),
       ...(faultTraits[fault.kind].isReplaced && fault.forMs !== undefined && { downMs: fault.forMs }),
@@ -47,7 +49,7 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">, 
 }
 
 /** Returns one finding for each kind of violation that a checker reported and that no objective allows. */
-function violations({ checkers = [] }: Summary): Broken[] {
+export function violations({ checkers = [] }: Summary): Broken[] {
   const all = checkers.flatMap((checker) => checker.violations).filter(({ allowed }) => !allowed);
   const firsts = all.filter(({ kind }, position) => all.findIndex((one) => one.kind === kind) === position);
   return firsts.map(({ kind, at_ms, text }) => ({ what: kind, atMs: at_ms, text }));

@@ -1,7 +1,8 @@
 import { violationKinds } from "../../checkers/index.ts";
 import { breaks, type Counted, type Experience, isSame, type Made, type Tried } from "./experience.ts";
-import { firstMs, lengthFor, type SearchPlan } from "./explore.ts";
+import { firstMs, lengthFor, lengthsOf, type SearchPlan } from "./explore.ts";
 import type { Schedule, TimedFault } from "./schedule.ts";
+import { suspects } from "./suspects.ts";
 
 /** Runs that are to be made, one after the other; each result comes back before the next one is asked for. */
 export type Runs<Result> = Generator<Schedule, Result, Made>;
@@ -28,8 +29,6 @@ interface Rule {
 /** Runs that tell how often the shortest schedule breaks the network; also those that a rare finding gets. */
 const countedRuns = 8;
 const rules = {
-  /** For the first look at the faults around a finding; too little load for them may tell nothing, again and again. */
-  quick: { runs: 2, misses: 0, untold: 1 },
   /** For those of which nobody knows how often they break. */
   likely: { runs: 3, misses: 1 },
   /** For simpler ones than one that broke each time. */
@@ -40,6 +39,7 @@ const rules = {
   again: { runs: 2, misses: 1 },
 } as const satisfies Readonly<Record<string, Rule>>;
 
+const attemptsPerSuspect = 3;
 /** Runs in a row that tell nothing, after which a schedule is given up. */
 const mostUntold = 3;
 /** Faults happen so often in a run that at most this share of runs misses the finding, and up to {@link mostTimes}. */
@@ -47,7 +47,6 @@ const missed = 0.05;
 const mostTimes = 6;
 const longestMs = 150_000;
 const weakLoad = 0.25;
-const shortestMs = 3_000;
 /** Findings that need no long time after the faults, and how long they get. */
 const showsAtOnce = (what: string): boolean => what === "crash" || violationKinds().has(what);
 const soonMs = 5_000;
@@ -83,7 +82,7 @@ export class Shortening {
     this.#take(sight.schedule);
     const cause = yield* this.#cause(sight);
     if (cause === undefined) {
-      yield* this.#countRuns(sight.schedule);
+      yield* this.#countRuns(this.#best ?? sight.schedule);
       return;
     }
     const fewest = yield* this.#withFewerFaults(cause);
@@ -93,25 +92,36 @@ export class Shortening {
     yield* this.#countRuns(yield* this.#surely(best));
   }
 
-  /** The fewest faults around the time when it broke that break it again; where they do so only at times, several times in a run. */
+  /** Returns a short schedule that reproduces the finding in most runs, if necessary by repeating its faults. */
   *#cause(sight: Tried): Runs<Schedule | undefined> {
-    const { faults } = sight.schedule;
-    const near = nearest(sight, this.#what);
-    const nextTo = (count: number): Schedule => this.#scheduleOf(faults.filter((fault) => near.indexOf(fault) < count));
-    if (yield* this.#breaks(nextTo(0), rules.always)) return nextTo(0);
-    const counts = [...[1, 2, 4].filter((count) => count < faults.length), faults.length];
-    const few = counts.map(nextTo);
-    for (const schedule of [...few.map((one) => this.#simplest(one)), ...few]) {
-      if (yield* this.#breaks(schedule, rules.quick)) return schedule;
-    }
-    for (const count of counts) {
-      if (yield* this.#breaks(nextTo(count), rules.likely)) return nextTo(count);
-      const often = this.#has(nextTo(count)).broke > 0 ? this.#often(nextTo(count), mostTimes) : undefined;
+    const narrowed = yield* this.#narrowed(sight);
+    const none = this.#scheduleOf([]);
+    if (yield* this.#breaks(none, rules.always)) return none;
+    for (const { schedule } of narrowed.toReversed()) {
+      if (yield* this.#breaks(schedule, rules.likely)) return schedule;
+      const often = this.#often(schedule, mostTimes);
       if (often !== undefined && (yield* this.#breaks(often, rules.likely))) return often;
     }
-    if (yield* this.#breaks(sight.schedule, { runs: 4, misses: 2 })) return sight.schedule;
-    const often = this.#often(nextTo(2), mostTimes);
+    const [pair] = suspects(sight, this.#what);
+    const often = pair && this.#often(this.#scheduleOf(pair), mostTimes);
     return often !== undefined && (yield* this.#breaks(often, rules.likely)) ? often : undefined;
+  }
+
+  /**
+   * Tries the suspects of a run in turn, and continues with the first that reproduces the finding, down to a pair of faults.
+   *
+   * @returns the runs with the finding, each with fewer faults than the one before
+   */
+  *#narrowed(sight: Tried): Runs<Tried[]> {
+    const schedules = suspects(sight, this.#what).map((faults) => this.#scheduleOf(faults));
+    for (let attempts = 1; attempts <= attemptsPerSuspect; attempts += 1) {
+      for (const schedule of schedules) {
+        if (!(yield* this.#breaks(schedule, { runs: attempts, misses: attempts - 1, untold: attempts }))) continue;
+        this.#take(schedule);
+        return [sight, ...(yield* this.#narrowed(this.#lastFailure(schedule) as Tried))];
+      }
+    }
+    return [sight];
   }
 
   /** Leaves out half of the faults, then a quarter, and at last single ones. */
@@ -154,7 +164,7 @@ export class Shortening {
 
   #withShorterFault(from: Schedule, index: number): Schedule {
     const { forMs, ...fault } = from.faults[index] as TimedFault;
-    const leastMs = fault.choice.lasts ? Math.min(...(fault.choice.lengthsMs ?? [shortestMs])) : 0;
+    const leastMs = fault.choice.lasts ? Math.min(...lengthsOf(fault.choice)) : 0;
     if (forMs === undefined || forMs <= leastMs) return from;
     return this.#scheduleOf(from.faults.with(index, leastMs === 0 ? fault : { ...fault, forMs: leastMs }), from);
   }
@@ -236,9 +246,14 @@ export class Shortening {
     this.#tell(schedule);
   }
 
-  #tell(schedule: Schedule): void {
+  /** Returns the last run of a schedule that had the finding, or else the last run of any schedule that had it. */
+  #lastFailure(schedule: Schedule): Tried | undefined {
     const broken = this.#experience.runs.filter((tried) => breaks(tried, this.#what));
-    const clearest = broken.findLast((tried) => isSame(tried.schedule, schedule)) ?? broken.at(-1);
+    return broken.findLast((tried) => isSame(tried.schedule, schedule)) ?? broken.at(-1);
+  }
+
+  #tell(schedule: Schedule): void {
+    const clearest = this.#lastFailure(schedule);
     const text = clearest?.seen.broken.find(({ what }) => what === this.#what)?.text ?? "";
     this.#report({ what: this.#what, text, schedule, counted: this.#has(schedule), run: clearest?.run ?? "" });
   }
@@ -248,18 +263,4 @@ export class Shortening {
 function withFewerMembers(from: Schedule, members: number | undefined): Schedule {
   const isNamed = from.faults.some(({ choice }) => /"(ordinals|weight)"/.test(JSON.stringify(choice.fault)));
   return members === undefined || isNamed ? from : { ...from, members };
-}
-
-/** The faults of a run, those next to the time when it broke first. */
-function nearest({ schedule: { faults, measureMs, repeat }, seen }: Tried, what: string): readonly TimedFault[] {
-  const brokeMs = seen.broken.find((broken) => broken.what === what)?.atMs ?? measureMs;
-  const distance = (fault: TimedFault): number => {
-    const first = faults.indexOf(fault) * (repeat?.times ?? 1);
-    const distances = seen.faults.slice(first, first + (repeat?.times ?? 1)).map(({ atMs, backMs }) => {
-      const fromMs = atMs ?? fault.atMs;
-      return Math.max(0, fromMs - brokeMs, brokeMs - (backMs ?? fromMs));
-    });
-    return Math.min(...distances);
-  };
-  return [...faults].sort((a, b) => distance(a) - distance(b) || b.atMs - a.atMs);
 }

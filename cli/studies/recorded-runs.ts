@@ -9,8 +9,8 @@ export interface StudyStep {
   readonly run: string;
   readonly settings: Settings;
   readonly loaded: LoadedExperiment;
-  /** It needs a new network, since the last run may have left the old one damaged. */
-  readonly anew?: boolean;
+  /** The previous run may have damaged the network. */
+  readonly needsNewNetwork?: boolean;
 }
 
 /** Makes the runs of a study. */
@@ -61,13 +61,13 @@ export class RecordedRuns {
   }
 
   /** @param text What the run is for, said before it begins */
-  async make(settings: Settings, text: string, anew = false): Promise<StudyRun> {
+  async make(settings: Settings, text: string, needsNewNetwork = false): Promise<StudyRun> {
     const { runner, console, now } = this.#means;
     const run = newRunId(now());
     await this.keep({ current: { run, settings, begun: now().toISOString() } });
     console.info(`run ${this.#record.runs.length + 1}, ${text}`);
     const loaded = await this.#study.experimentWith(settings);
-    const made = await runner.make({ run, settings, loaded, ...(anew && { anew }) });
+    const made = await runner.make({ run, settings, loaded, needsNewNetwork });
     await this.#add(made);
     return made;
   }

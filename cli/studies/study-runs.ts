@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { seenIn } from "../../analysis/break/seen.ts";
+import { seenIn, violations } from "../../analysis/break/seen.ts";
 import { recordOf } from "../../analysis/compare/runs.ts";
 import { type InputError, refusal } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
@@ -40,10 +40,10 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     return this.wasDeployed === false || this.#earlier?.wasDeployed === false || isResumedSearch;
   }
 
-  async make({ settings, loaded, run, anew = false }: StudyStep): Promise<StudyRun> {
+  async make({ settings, loaded, run, needsNewNetwork = false }: StudyStep): Promise<StudyRun> {
     const beganMs = performance.now();
-    const deployed = anew || !this.isDeployed(loaded);
-    if (anew) await this.#replaceNetwork(loaded, run);
+    const deployed = needsNewNetwork || !this.isDeployed(loaded);
+    if (needsNewNetwork) await this.#replaceNetwork(loaded, run);
     const outcome = await executeRun(await this.request(loaded, run));
     return this.#studyRun(settings, outcome, { tookMs: performance.now() - beganMs, deployed });
   }
@@ -102,8 +102,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     cost: Pick<StudyRun, "tookMs" | "deployed">,
   ): StudyRun {
     const { break: range } = this.#study;
-    const found = (summary.checkers ?? []).flatMap((checker) => checker.violations);
-    const violations = [...new Set(found.flatMap(({ kind, allowed }) => (allowed ? [] : kind)))];
+    const kinds = violations(summary).map(({ what }) => what);
     const endpoints = analysis.data.spec?.endpoints ?? [];
     const count = endpoints.filter(isTwin).length / 2;
     return {
@@ -113,7 +112,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       against: [...new Set(summary.reasons.map(({ check }) => check))],
       objectives: summary.objectives,
       ...cost,
-      ...(violations.length > 0 && { violations }),
+      ...(kinds.length > 0 && { violations: kinds }),
       ...(count > 0 && { twins: { count, share: twinShare(endpoints) } }),
       ...(range && { seen: seenIn(analysis, range.recover) }),
       record: recordOf(analysis).record,

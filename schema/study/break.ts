@@ -8,11 +8,11 @@ const kinds = [...memberFaultKinds, ...linkFaultKinds] as const;
 /** The section `break` of a study: a search for faults that the network does not survive. */
 export const breakSchema = z.strictObject({
   with: z
-    .array(z.enum(kinds))
-    .min(1)
+    .union([z.literal("all"), z.array(z.enum(kinds)).min(1)])
     .optional()
     .meta({
-      description: "Fault kinds to try. Default: all kinds that the system's members and links support.",
+      description:
+        "Fault kinds to try. Default: the kinds that the network supports, except those that need special volumes or damage data. `all` includes these.",
       examples: [["kill", "pause", "partition"]],
     }),
   atOnce: z.int().min(1).max(4).default(2).meta({ description: "Maximum number of concurrent faults." }),
@@ -45,6 +45,8 @@ const actedSchema = z.strictObject({
   kind: z.string(),
   /** Members or links that it was meant for, in words. */
   whom: z.string(),
+  /** The members that it hit. */
+  pods: z.array(z.string()).optional(),
   /** Null where it did not act, or was not proved. */
   atMs: z.number().nullable(),
   /** When members and links were as before; null where that was not seen. */

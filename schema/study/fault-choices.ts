@@ -2,7 +2,6 @@ import { checkersOf } from "../../checkers/index.ts";
 import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems } from "../experiment-problems.ts";
-import { meetingProblems } from "../fault-meetings.ts";
 import { faultTraits, type WrittenFaultKind } from "../faults.ts";
 import { yamlText } from "../fix-text.ts";
 import { isNode, type JsonSchema, nodesAt, writtenJsonSchema } from "../json-schema.ts";
@@ -22,11 +21,10 @@ export interface FaultChoice {
   readonly lasts: boolean;
   /** The search sometimes keeps the members down for a while. Otherwise they restart at once. */
   readonly mayLast?: boolean;
-  /** The durations to try, if the usual ones are too short. */
-  readonly lengthsMs?: readonly number[];
+  readonly separatesTwins?: boolean;
   /** The targeted members lose their data and must recover it from the other members. */
   readonly forgets: boolean;
-  /** Lower ranks are tried first: faults that make a member unavailable, and faults on a leader. */
+  /** Each rank halves the estimated chance that the fault exposes a bug. Crashes and partitions of a leader have rank 0. */
   readonly rank: number;
 }
 
@@ -34,21 +32,20 @@ export interface FaultChoice {
 interface Place {
   readonly name: string;
   readonly rank: number;
+  /** The rank for faults that crash the members, if it differs. */
+  readonly crashRank?: number;
   readonly fields: Readonly<Record<string, unknown>>;
   /** The network can survive if these members lose their data. */
   readonly mayForget?: boolean;
   readonly separatesTwins?: boolean;
 }
 
-/** Each side of a partition needs time to finalize a block of its own. */
-const twinLengthsMs = [15_000, 10_000, 30_000];
-
 /**
  * Lists the faults of these kinds that are valid for a network. Each field is tried with the examples in its schema.
  *
  * @throws InputError for a requested kind that the network does not support
  */
-export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFaultKind[]): FaultChoice[] {
+export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFaultKind[] | "all"): FaultChoice[] {
   const system = systemOf(experiment.network);
   const nodes = nodesAt(writtenJsonSchema(schemaFor(experiment.network.system, experiment.network, false)), [
     "faults",
@@ -57,11 +54,12 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   const places = { target: targetsOf(experiment, system), links: linksOf(experiment, system) };
   const isKept = keepsData(experiment, system);
   const usual = [...system.faults, ...linkFaultKinds].filter(
-    (kind) => !faultTraits[kind].search.isOptIn || (faultTraits[kind].startsLate && system.hasBlocks),
+    (kind) =>
+      kinds === "all" || !faultTraits[kind].search.isOptIn || (faultTraits[kind].startsLate && system.hasBlocks),
   );
-  return (kinds ?? usual).flatMap((kind) => {
+  return (typeof kinds === "object" ? kinds : usual).flatMap((kind) => {
     const { fields, required } = fieldsOf(nodes, kind);
-    const { erases, search, startsLate = false, canLoseData } = faultTraits[kind];
+    const { erases, search, startsLate = false, canLoseData, isReplaced } = faultTraits[kind];
     const forgets = startsLate || erases === "volumes" || (erases === "memory" && !isKept);
     const lasts = required.includes("for");
     const found = (startsLate ? [latePlace(experiment, system)] : places["target" in fields ? "target" : "links"])
@@ -73,13 +71,13 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
             name: [kind, place.name, name].filter((part) => part !== "").join(" "),
             ...{ fault, forgets, lasts },
             ...(!lasts && "for" in fields && system.hasBlocks && { mayLast: true }),
-            ...(place.separatesTwins && { lengthsMs: twinLengthsMs }),
-            rank: place.rank + search.rank,
+            ...(place.separatesTwins && { separatesTwins: true }),
+            rank: (canLoseData && isReplaced ? (place.crashRank ?? place.rank) : place.rank) + 2 * search.rank,
           };
         }),
       )
       .filter(({ fault }) => allows(experiment, [{ at: "5s", ...(lasts && { for: "5s" }), ...fault }]));
-    if (found.length > 0 || kinds === undefined) return found;
+    if (found.length > 0 || typeof kinds !== "object") return found;
     const rule = `this network does not support the fault ${kind}.`;
     throw new InputError([{ path: "break.with", rule, fix: `Leave ${kind} out.` }]);
   });
@@ -90,9 +88,6 @@ export function allows(experiment: Experiment, written: readonly Readonly<Record
   const { faults } = schemaFor(experiment.network.system, experiment.network, false).shape;
   const parsed = faults.safeParse(written);
   if (!parsed.success) return false;
-  // A stored search is resumed by replaying its choices, so it must go on rejecting faults that overlap on one member.
-  if (meetingProblems(parsed.data, systemOf(experiment.network).members(experiment.network), false).length > 0)
-    return false;
   const phases = { ...experiment.workload.phases, measure: 24 * 3_600_000 };
   const changed = { ...experiment, faults: parsed.data, actions: [], workload: { ...experiment.workload, phases } };
   return crossFieldProblems(changed as Experiment).every(({ path }) => !path.startsWith("faults"));
@@ -135,7 +130,12 @@ function targetsOf({ network }: Experiment, system: AnySystem): Place[] {
   return [
     // A validator that forgets its votes is Byzantine. Together with twins, it could fork a correct chain.
     ...(hasTwins ? ["honest", "twin"] : rolesOf(network, system)).map((role, rank) => {
-      return { name: role, rank: 2 * rank, mayForget: role !== "honest", fields: { target: { role, count: 1 } } };
+      return {
+        name: role,
+        rank: hasTwins ? 2 * rank : rank / 2,
+        mayForget: role !== "honest",
+        fields: { target: { role, count: 1 } },
+      };
     }),
     ...(system.validators && system.hasBlocks ? ["under 1/3", "over 1/3"] : []).map((weight) => {
       return { name: `${weight} of the weight`, rank: 2, fields: { target: { weight } } };
@@ -144,7 +144,8 @@ function targetsOf({ network }: Experiment, system: AnySystem): Place[] {
       .filter((count) => count > 1)
       .map((count) => {
         const name = count === members ? "all members" : `${count} of ${members} members`;
-        return { name, rank: 3, fields: { target: { ordinals: first(count) } } };
+        // When all members crash, none can repair what the others lost.
+        return { name, rank: 3, crashRank: count === members ? 1 : 2, fields: { target: { ordinals: first(count) } } };
       }),
   ];
 }
@@ -171,8 +172,8 @@ function linksOf({ network }: Experiment, system: AnySystem): Place[] {
   const place = (name: string, rank: number, links: unknown): Place => ({ name, rank, fields: { links } });
   return [
     ...twinPlaces(system),
-    ...roles.map((own, rank) => place(own, 2 * rank, { isolate: { role: own, count: 1 } })),
-    place("halves", 2, "halves"),
+    ...roles.map((own, rank) => place(own, rank / 2, { isolate: { role: own, count: 1 } })),
+    place("halves", 1.5, "halves"),
     place(`from ${role}`, 3, { from: one, to: "others" }),
     place(`to ${role}`, 3, { from: "others", to: one }),
     place("bridge", 4, "bridge"),

@@ -70,7 +70,7 @@ test("a search leaves the shortest experiment that breaks the network, and new n
   expect(isComplete(study, record)).toBe(true);
   expect(record.found).toMatchObject([{ what: "lost-writes", broke: 8, of: 8 }]);
   const damaged = record.runs.map(({ seen }) => (seen?.broken.length ?? 0) > 0);
-  expect(steps.map(({ anew = false }) => anew)).toEqual([false, ...damaged.slice(0, -1)]);
+  expect(steps.map(({ needsNewNetwork }) => needsNewNetwork)).toEqual([false, ...damaged.slice(0, -1)]);
   const text = await readFile(join(folder, "found/lost-writes.yaml"), "utf8");
   const { experiment } = parseExperiment(text, "found/lost-writes.yaml");
   expect(experiment.faults).toMatchObject([{ kind: "partition", for: 3_000, links: { isolate: { role: "leader" } } }]);

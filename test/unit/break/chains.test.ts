@@ -58,7 +58,7 @@ test("the first run separates the twins, and a fork is shortened to that partiti
   const { found } = await search(withTwins("[0, 1]"), { "forked-chain": fork }, 10);
   expect(found.experience.runs[0]?.seen.broken).toHaveLength(1);
   expect(found.findings.get("forked-chain")?.schedule.faults.map((fault) => writtenFault(fault))).toEqual([
-    { at: "4s", for: "10s", kind: "partition", links: "twins" },
+    { at: "3s", for: "10s", kind: "partition", links: "twins" },
   ]);
 });
 

@@ -131,3 +131,24 @@ test("the same results lead to the same runs, so that a search goes on wherever 
   expect(again.next).toBeUndefined();
   expect([...again.findings]).toEqual([...whole.findings]);
 });
+
+test("followers get a fair share of the faults, and pairs are not repeated while others are untried", () => {
+  const rows = search(new SimulatedFaults({}, 1), planFor(1, 15)).experience.runs.map(
+    ({ schedule }) => schedule.faults,
+  );
+  const hits = (role: string): number => rows.flat().filter(({ choice }) => choice.name.includes(role)).length;
+  expect(hits("follower")).toBeGreaterThan(hits("leader") / 3);
+  const pairs = rows.flatMap((row) =>
+    row.flatMap(({ choice, gap }, index) =>
+      gap === "later" ? [] : `${row[index - 1]?.choice.name} ${gap} ${choice.name}`,
+    ),
+  );
+  expect(new Set(pairs).size).toBeGreaterThan(0.85 * pairs.length);
+});
+
+test("the run after a finding repeats the last fault before the damage, with the one before it", () => {
+  const { runs } = search(new SimulatedFaults({ "lost-writes": secondKill }, 1), planFor(1, 60)).experience;
+  const next = runs[runs.findIndex(({ seen }) => seen.broken.length > 0) + 1];
+  expect(next?.schedule.faults).toHaveLength(2);
+  expect(next?.schedule.faults[1]?.choice.name).toBe("kill leader");
+});

@@ -28,6 +28,23 @@ test("one that does not serve again has, unless nobody had the CPU for it, or th
   expect(await seen({ ...dead, measureMs: 9_000 })).toMatchObject({ tells: false, broken: [] });
 });
 
+test("a run that ended early is not blamed for the load that it never had", async () => {
+  const { summary, whole } = await analysed({
+    ...dead,
+    measureMs: 20_000,
+    objectives: [{ metric: "put.rate", min: "5000/s" }],
+  });
+  const workers = whole?.workers.map((one) => ({
+    ...one,
+    result: { ...one.result, phases: one.result.phases.slice(0, 2) },
+  }));
+  expect(seenIn({ summary, whole }, recoverMs).broken).toHaveLength(2);
+  expect(seenIn({ summary, whole: { ...whole, workers } as never }, recoverMs)).toMatchObject({
+    tells: false,
+    broken: [],
+  });
+});
+
 test("lost writes and different data are told apart", async () => {
   const lost = { key: "w0-1", expected: ["b"], found: null };
   expect(await brokenIn({ editWorker: durability({ lost: 2, examples: [lost] }) })).toEqual(["lost-writes"]);

@@ -103,7 +103,7 @@ async function withForks(file: string, forks: (step: StudyStep, index: number) =
   const console = { info: () => undefined, warn: () => undefined };
   const means = { runner: { make, takeUp: simulated.takeUp }, save: async () => undefined, console, now: clock() };
   const record = await runStudy(loaded, newRecord(loaded, new Date(0)), means);
-  return { record, renewed: simulated.made.flatMap(({ anew }, index) => (anew ? index : [])) };
+  return { record, renewed: simulated.made.flatMap(({ needsNewNetwork }, index) => (needsNewNetwork ? index : [])) };
 }
 
 test("the run after a violation gets a new network", async () => {
@@ -138,7 +138,7 @@ describe("a run that needs a new network", () => {
     const session = { console: { warn: () => steps.push("warn") } } as never;
     const runner = new Stub(loaded, { target: "none" }, "results", session, earlier as StudyRecord);
     await runner
-      .make({ run: "next", settings: {}, loaded: loaded.base, anew: true })
+      .make({ run: "next", settings: {}, loaded: loaded.base, needsNewNetwork: true })
       .catch(({ message }) => steps.push(message));
     return steps;
   }
