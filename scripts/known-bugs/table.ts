@@ -1,0 +1,53 @@
+import type { StudyRecord } from "../../schema/study/record.ts";
+import type { Summary } from "../../schema/summary.ts";
+import type { KnownBug } from "./examples.ts";
+
+export type Outcome = Pick<Summary, "verdict" | "objectives">;
+
+export interface Row {
+  readonly bug: KnownBug;
+  readonly faulty: readonly Outcome[];
+  readonly fixed: readonly Outcome[];
+  readonly search: Pick<StudyRecord, "runs" | "found"> | undefined;
+}
+
+export const validRuns = (runs: readonly Outcome[]): Outcome[] => runs.filter(({ verdict }) => verdict !== "invalid");
+
+const failedRuns = (runs: readonly Outcome[]): Outcome[] => runs.filter(({ verdict }) => verdict === "fail");
+
+/** True if the faulty side failed in at least 4 of 5 valid runs and the fixed side in none. */
+export function isReproduced({ faulty, fixed }: Pick<Row, "faulty" | "fixed">, runs: number): boolean {
+  const isComplete = [faulty, fixed].every((side) => validRuns(side).length >= runs);
+  return isComplete && failedRuns(faulty).length >= 0.8 * validRuns(faulty).length && failedRuns(fixed).length === 0;
+}
+
+/** Names the missed objectives, so that a run that failed for another reason than the bug stands out. */
+function sideText(runs: readonly Outcome[]): string {
+  const [failed, valid] = [failedRuns(runs), validRuns(runs)];
+  const missed = failed.flatMap(({ objectives }) => objectives.flatMap(({ metric, met }) => (met ? [] : metric)));
+  const notes = [...Map.groupBy(missed, String)].map(([metric, { length }]) => `\`${metric}\` in ${length}`);
+  if (valid.length < runs.length) notes.push(`${runs.length - valid.length} more invalid`);
+  return `${failed.length} of ${valid.length}${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`;
+}
+
+/** Lists each finding with the time of its first run, including deployments. */
+function searchText(search: Row["search"]): string {
+  if (search === undefined) return "not run";
+  const { runs, found = [] } = search;
+  const minutes = (count: number): string =>
+    `${(runs.slice(0, count).reduce((sum, { tookMs }) => sum + (tookMs ?? 0), 0) / 60_000).toFixed(1)} min`;
+  const findings = found.map(({ what, faults }) => {
+    const first = runs.findIndex(({ seen }) => seen?.broken.some((broken) => broken.what === what));
+    return `${what} after ${minutes(first + 1)}: ${faults}`;
+  });
+  return findings.join("; ") || `nothing in ${minutes(runs.length)}`;
+}
+
+export function markdownTable(rows: readonly Row[]): string {
+  const cells = rows.map(({ bug, faulty, fixed, search }) => [
+    `[${bug.name}](${bug.source})`,
+    ...[sideText(faulty), sideText(fixed), searchText(search)].map((text) => text.replaceAll("|", "\\|")),
+  ]);
+  const heads = ["Bug", "Faulty side fails", "Fixed side fails", "Fault search"];
+  return [heads, heads.map(() => "---"), ...cells].map((row) => `| ${row.join(" | ")} |`).join("\n");
+}

@@ -1,0 +1,64 @@
+import { describe, expect, test } from "vitest";
+import { loadExperiment } from "../../schema/load.ts";
+import { faultChoices } from "../../schema/study/fault-choices.ts";
+import { knownBugs } from "../../scripts/known-bugs/examples.ts";
+import { isReproduced, markdownTable, type Outcome } from "../../scripts/known-bugs/table.ts";
+import { sampleGraph } from "../../stacks/sample.ts";
+import { targetTraits } from "../../targets/registry.ts";
+
+describe.each(knownBugs())("$name", ({ name, file, fixed }) => {
+  test("both sides are valid and render, and the fix changes the network only", async () => {
+    const [path = "", value = ""] = fixed.split(/=(.*)/);
+    const sides = [await loadExperiment(file), await loadExperiment(file, { [path]: value })];
+    for (const { experiment, warnings } of sides) {
+      expect([experiment.name, warnings]).toEqual([name, []]);
+      const graph = await sampleGraph(experiment, { run: "sample", target: await targetTraits("local") });
+      expect(JSON.stringify(graph)).toContain("StatefulSet");
+    }
+    const [faulty, safe] = sides.map(({ experiment: { network, faults, objectives } }) => ({
+      network,
+      judged: { faults, objectives },
+    }));
+    expect(safe?.judged).toEqual(faulty?.judged);
+    expect(safe?.network).not.toEqual(faulty?.network);
+  });
+
+  test("the fault search accepts it", async () => {
+    const choices = faultChoices((await loadExperiment(file)).experiment, "all");
+    expect(choices.map(({ fault }) => fault.kind)).toContain("power");
+  });
+});
+
+describe("the table", () => {
+  const runs = (letters: string): Outcome[] =>
+    [...letters].map((letter) => ({
+      verdict: letter === "f" ? "fail" : letter === "p" ? "pass" : "invalid",
+      objectives: [{ metric: "lost_writes", met: letter === "p" }] as Outcome["objectives"],
+    }));
+
+  test.each([
+    ["ffffp", "ppppp", true],
+    ["fffpp", "ppppp", false],
+    ["fffff", "ppppf", false],
+    ["fffff", "ppiii", false],
+    ["fffffi", "ipppipp", true],
+  ])("faulty %s and fixed %s: reproduced is %s", (faulty, fixed, expected) => {
+    expect(isReproduced({ faulty: runs(faulty), fixed: runs(fixed) }, 5)).toBe(expected);
+  });
+
+  test("shows invalid runs, failures of the fixed side, and the time until the first finding", () => {
+    const bug = { name: "a", file: "a.yaml", source: "https://example.com/1", fixed: "" };
+    const made = (tookMs: number, ...found: string[]) => ({
+      tookMs,
+      seen: { broken: found.map((what) => ({ what })) },
+    });
+    const search = {
+      runs: [made(60_000), made(30_000, "lost-writes"), made(90_000, "lost-writes")],
+      found: [{ what: "lost-writes", faults: "kill leader at 4s" }],
+    };
+    const table = markdownTable([{ bug, faulty: runs("fifp"), fixed: runs("pf"), search: search as never }]);
+    expect(table.split("\n")[2]).toBe(
+      "| [a](https://example.com/1) | 2 of 3 (`lost_writes` in 2, 1 more invalid) | 1 of 2 (`lost_writes` in 1) | lost-writes after 1.5 min: kill leader at 4s |",
+    );
+  });
+});
