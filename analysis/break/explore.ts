@@ -95,13 +95,20 @@ function countAttempt(tried: Map<string, number>, before: FaultChoice | undefine
   for (const name of [stepName(before, step), step.choice.name]) tried.set(name, (tried.get(name) ?? 0) + 1);
 }
 
-/** Counts the attempts of each fault, and of each pair of consecutive faults, in conclusive runs. */
+/**
+ * Counts the attempts of each fault, and of each pair of consecutive faults, in conclusive runs. A fault that was not applied, usually
+ * because its members were still down, gets one more chance before it counts, but not in the same pair.
+ */
 function triedSteps({ runs }: Pick<Experience, "runs">): Map<string, number> {
-  const tried = new Map<string, number>();
+  const [tried, missed] = [new Map<string, number>(), new Set<string>()];
   for (const { schedule, seen } of runs.filter(({ seen }) => seen.tells || seen.broken.length > 0)) {
     schedule.faults.forEach((fault, index) => {
-      const isCancelled = !seen.tells && seen.faults[index]?.atMs === null;
-      if (!isCancelled) countAttempt(tried, schedule.faults[index - 1]?.choice, fault);
+      const [{ name }, isMissed] = [fault.choice, seen.faults[index]?.atMs === null];
+      if (isMissed && !seen.tells) return;
+      countAttempt(tried, schedule.faults[index - 1]?.choice, fault);
+      if (!isMissed || missed.has(name)) return;
+      missed.add(name);
+      tried.set(name, (tried.get(name) ?? 1) - 1);
     });
   }
   return tried;

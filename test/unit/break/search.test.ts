@@ -152,3 +152,15 @@ test("the run after a finding repeats the last fault before the damage, with the
   expect(next?.schedule.faults).toHaveLength(2);
   expect(next?.schedule.faults[1]?.choice.name).toBe("kill leader");
 });
+
+test("faults that were not applied are tried again before less promising ones", () => {
+  const rankOfSecondRun = (isApplied: boolean) => (seed: number) => {
+    const found = new FaultSearch(planFor(seed, 20));
+    const made = new SimulatedFaults({}, seed).make(found.next as Schedule);
+    const faults = made.seen.faults.map((fault) => (isApplied ? fault : { ...fault, atMs: null }));
+    found.add({ ...made, seen: { ...made.seen, faults } });
+    return found.next?.faults[0]?.choice.rank ?? Number.NaN;
+  };
+  const total = (isApplied: boolean) => seeds.map(rankOfSecondRun(isApplied)).reduce((sum, rank) => sum + rank);
+  expect(total(false)).toBeLessThan(total(true));
+});

@@ -39,9 +39,9 @@ test.each([
   await load(first, { at: "23s", kind: "kill", target });
 });
 
-test("the search does not compose faults", async () => {
+test("the search may crash a member that has a fault", async () => {
   const { experiment } = await load();
-  expect(allows(experiment, [disk, { at: "9s", kind: "kill", target }])).toBe(false);
+  expect(allows(experiment, [disk, { at: "9s", kind: "kill", target }])).toBe(true);
 });
 
 test("a fault that a crash has ended no longer blocks its member", async () => {
