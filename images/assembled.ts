@@ -6,13 +6,16 @@ import { run } from "../toolchain/exec.ts";
 import { ifMissing } from "../toolchain/files.ts";
 import { unpackPackages } from "../toolchain/packages.ts";
 import type { ImageWork } from "./archive.ts";
+import { condaPrefix } from "./conda.ts";
 import { hashFiles } from "./folder.ts";
 
 /** The script that builds a Go program, relative to the project. */
 export const goInstallScript = "images/go-install.sh";
 
-/** The recipe of an image that an experiment describes with `go`, `packages` and `files`. */
-export function assembledRecipe({ go, packages, files = {} }: Assembly) {
+/** The recipe of an image that an experiment describes with `go`, `packages`, `conda` and `files`. */
+export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) {
+  // Programs from conda-forge use the C library of the system.
+  const packages = conda === undefined ? others.packages : [...new Set(["libc6", ...(others.packages ?? [])])];
   const root = "root-of-image";
   const local = Object.entries(files).map(([path, from], index) => ({ path, from, to: `local/${index}` }));
   const compile = `COPY ${goInstallScript} /\nRUN sh /go-install.sh ${go} /${root}/usr/local/bin`;
@@ -24,11 +27,15 @@ export function assembledRecipe({ go, packages, files = {} }: Assembly) {
       BUILDER: `\${${go === undefined ? "NODE" : "GO"}}`,
       COMPILE: go === undefined ? "" : compile,
       // The members' user owns the files, so that it can use those that only their owner may read.
-      FILES: local.map(({ path, to }) => `COPY --chown=65532:65532 ${to} ${path}`).join("\n"),
+      FILES: [
+        ...(conda === undefined ? [] : [`COPY conda ${condaPrefix}`]),
+        ...local.map(({ path, to }) => `COPY --chown=65532:65532 ${to} ${path}`),
+      ].join("\n"),
     },
     parts: [
       ...local.map(({ from, to }) => ({ kind: "local", from, to }) as const),
       ...(packages === undefined ? [] : [{ kind: "distribution", packages, complete: true, to: root } as const]),
+      ...(conda === undefined ? [] : [{ kind: "conda", packages: conda, to: "conda" } as const]),
       { kind: "busybox", to: root } as const,
       ...(go === undefined ? [] : [{ kind: "go", program: go, to: `${root}/usr/local/bin` } as const]),
     ],

@@ -13,6 +13,7 @@ import { tools } from "../toolchain/versions.ts";
 import type { ImageWork } from "./archive.ts";
 import { goInstallScript, hashLocal, placeBusybox } from "./assembled.ts";
 import { cargoBuild } from "./cargo.ts";
+import { placeConda } from "./conda.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
 import { placeProject, projectFingerprint } from "./npm-project.ts";
 import type { ImagePart } from "./table.ts";
@@ -57,6 +58,8 @@ export async function fingerprint(part: ImagePart): Promise<string> {
       return await hashLocal(part.from);
     case "go":
       return `${part.program} ${await hashTree(join(sourceRoot, goInstallScript))}`;
+    case "conda":
+      return part.packages.join(" ");
     case "busybox":
       return unpackedName(["busybox-static"]);
     case "tool":
@@ -94,6 +97,8 @@ export async function place(part: ImagePart, folder: string, context: PartContex
       return await copyPart(part, to);
     case "go":
       return await runGoInstall(join(sourceRoot, goInstallScript), part.program, to, context);
+    case "conda":
+      return await placeConda(part.packages, to, context);
     case "busybox":
       return await placeBusybox(to, context);
     case "tool":
@@ -128,6 +133,8 @@ export async function placeSources(part: ImagePart, folder: string, work: ImageW
     case "local":
     case "npm":
       return await copyPart(part, join(folder, part.to));
+    case "conda":
+      return await placeConda(part.packages, join(folder, part.to), work);
     case "go":
       return await cp(join(sourceRoot, goInstallScript), join(folder, goInstallScript));
     case "tool":

@@ -19,7 +19,7 @@ import { type ImageName, type ImagePart, recipeOf } from "./table.ts";
 /** One thing an image holds that has a version of its own. */
 interface Ingredient {
   /** Type of its package URL (https://github.com/package-url/purl-spec). */
-  readonly type: "deb" | "npm" | "cargo" | "golang" | "generic";
+  readonly type: "deb" | "npm" | "cargo" | "golang" | "conda" | "generic";
   readonly namespace?: string | undefined;
   readonly name: string;
   readonly version: string;
@@ -75,6 +75,11 @@ async function partIngredients(part: ImagePart, context: ImageWork): Promise<Ing
       const [name = "", version = ""] = part.program.split("@");
       return [{ type: "golang", name, version }];
     }
+    case "conda":
+      return part.packages.map((one) => {
+        const [name = "", version = ""] = one.split("=");
+        return { type: "conda", name, version };
+      });
     case "busybox":
       return await partIngredients({ ...part, kind: "distribution", packages: ["busybox-static"] }, context);
     case "tool":

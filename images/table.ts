@@ -23,6 +23,8 @@ export type ImagePart =
   | { readonly kind: "local"; readonly from: string; readonly to: string }
   /** A program from the Go module proxy, as `<package>@<version>`; `to` is its folder. */
   | { readonly kind: "go"; readonly program: string; readonly to: string }
+  /** Packages from conda-forge, each as `<name>=<version>`, with their dependencies. */
+  | { readonly kind: "conda"; readonly packages: readonly string[]; readonly to: string }
   /** A shell and the usual commands; `to` is the root of the image. */
   | { readonly kind: "busybox"; readonly to: string }
   /** The npm packages that the TypeScript files of some folders import, with all they depend on. */

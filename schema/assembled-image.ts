@@ -13,6 +13,12 @@ const goProgram = z
   .regex(/^[a-z0-9][a-z0-9.-]*(\/[\w~-]+(\.[\w~-]+)*)*@(v\d+\.\d+\.\d+(-[\w.-]+)?(\+incompatible)?|[0-9a-f]{12,40})$/, {
     error: "a Go program is a package path with an exact version or commit, such as example.com/cmd/node@v1.2.3",
   });
+const condaPackage = z
+  .string()
+  .regex(/^[a-z0-9_][a-z0-9_.-]*=\d[\w.]*$/, {
+    error: "a conda package is a name and a version, such as etcd=3.4.16",
+  })
+  .meta({ examples: ["etcd=3.4.16"] });
 const imagePath = z.string().regex(/^(\/(?!\.\.?(\/|$))[\w.+@-]+)+$/, {
   error: "a path in an image is absolute, and its names consist of letters, digits and . _ + @ -",
 });
@@ -38,6 +44,15 @@ export const assemblySchema = z
       .max(20)
       .optional()
       .meta({ description: "Debian or Ubuntu packages, with their dependencies.", examples: [["etcd-server"]] }),
+    conda: z
+      .array(condaPackage)
+      .min(1)
+      .max(20)
+      .optional()
+      .meta({
+        description: "Packages from conda-forge, installed into /usr/local. Requires micromamba on this machine.",
+        examples: [["etcd=3.4.16"]],
+      }),
     files: z
       .record(imagePath, z.string().min(1))
       .optional()
@@ -46,8 +61,8 @@ export const assemblySchema = z
         examples: [{ "/usr/local/bin/node": "./build/node" }],
       }),
   })
-  .refine(({ go, packages, files = {} }) => (go ?? packages ?? Object.keys(files)[0]) !== undefined, {
-    error: "an image that is not a plain reference needs go, packages or files",
+  .refine(({ go, packages, conda, files = {} }) => (go ?? packages ?? conda ?? Object.keys(files)[0]) !== undefined, {
+    error: "an image that is not a plain reference needs go, packages, conda or files",
     params: { value: { go: "example.com/cmd/node@v1.2.3" } },
     abort: true,
   });
@@ -61,16 +76,19 @@ export type AssembledImage = `custom__${string}`;
 const assemblies = new Map<string, Assembly>();
 
 /** The name of an assembly's image, which is the same in every checkout of a repository. */
-export function assembledImage({ pull, go, packages, files = {} }: Assembly): AssembledImage | PackagesImage {
+export function assembledImage({ pull, go, packages, conda, files = {} }: Assembly): AssembledImage | PackagesImage {
   const sources = Object.keys(files)
     .sort()
     .map((path) => [path, resolve(files[path] ?? "")] as const);
-  if (packages !== undefined && (pull ?? go ?? sources[0]) === undefined) return packagesImage(packages);
+  if (packages !== undefined && (pull ?? go ?? conda ?? sources[0]) === undefined) return packagesImage(packages);
   const identity = [pull, go, packages?.toSorted(), sources.map(([path, from]) => [path, placeOf(from)])];
-  const word = wordOf(go === undefined ? (sources[0]?.[0] ?? packages?.[0] ?? "") : goProgramName(go));
+  if (conda !== undefined) identity.push(conda.toSorted());
+  const word = wordOf(
+    go === undefined ? (sources[0]?.[0] ?? conda?.[0]?.split("=")[0] ?? packages?.[0] ?? "") : goProgramName(go),
+  );
   const name =
     `custom__${word}-${createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 8)}` as const;
-  assemblies.set(name, { pull, go, packages, files: Object.fromEntries(sources) });
+  assemblies.set(name, { pull, go, packages, ...(conda && { conda }), files: Object.fromEntries(sources) });
   return name;
 }
 

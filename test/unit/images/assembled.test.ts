@@ -55,6 +55,21 @@ test("packages alone keep their image, and each other description has an image o
   expect(new Set([...others, ...files].map(assembledImage)).size).toBe(8);
 });
 
+test("conda packages need a version, come with the C library, and determine the image", async () => {
+  const folder = await scratch();
+  await expect(imageOf(folder, { conda: ["etcd"] })).rejects.toThrow("a name and a version");
+  const [old, fixed] = [
+    await imageOf(folder, { conda: ["etcd=3.4.9"] }),
+    await imageOf(folder, { conda: ["etcd=3.4.16"] }),
+  ];
+  expect(old).not.toBe(fixed);
+  expect(await buildFileOf(old)).toMatch(/install libc6 .*\nCOPY conda \/usr\/local\n/s);
+  vi.stubEnv("PATH", folder);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const work = { home: new OrreryHome({ root: folder }), signal: undefined };
+  await expect(writeContext(old, folder, work)).rejects.toThrow("micromamba is not on the PATH");
+});
+
 test("local files are relative to the experiment, keep their modes, and determine the tag", async () => {
   const folder = await scratch();
   const name = await imageOf(folder, { packages: ["curl"], files: { "/bin/node": "./node", "/etc/node": "conf" } });
