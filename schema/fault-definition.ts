@@ -27,6 +27,8 @@ export interface FaultTraits {
   readonly isReplaced?: boolean;
   /** The member restarts without its in-memory state, or without its volumes as well. */
   readonly erases?: "memory" | "volumes";
+  /** The member restarts with damaged data, which only the other members can repair. */
+  readonly damagesFiles?: boolean;
   /** The member is down from before the load until the fault acts. */
   readonly startsLate?: boolean;
   /** A fault that replaces the member's pod may start during this one, and ends it. */

@@ -78,6 +78,8 @@ export const faultEvidenceSchema = z.strictObject({
       calls: z.int().optional(),
       /** Its volumes, and whether each was shut down and mounted anew. */
       volumes: z.array(z.strictObject({ name: z.string(), isCut: z.boolean() })).optional(),
+      /** Its damaged file. `before` and `after` are the file's sizes, or the values of the byte at `offset`, as read from the file. */
+      damaged: z.strictObject({ path: z.string(), offset: z.int(), before: z.int(), after: z.int() }).optional(),
       /** The reason that the kubelet gives for the end of its container; there where it was killed for memory. */
       ended: z.string().optional(),
       /** Restarts of its containers before the fault; there where it was slowed or killed for memory. */

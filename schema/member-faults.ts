@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { faultDuration, type MemberFaultDefinition } from "./fault-definition.ts";
 import { found, orLess, orMore } from "./fixes.ts";
-import { cpuSchema, durationSchema, shareSchema, signedDurationSchema } from "./units.ts";
+import { cpuSchema, durationSchema, shareSchema, signedDurationSchema, sizeSchema } from "./units.ts";
 
 const define = <Fields extends z.core.$ZodShape, Stored extends z.core.$ZodShape = Record<never, never>>(
   definition: MemberFaultDefinition<Fields, Stored>,
@@ -191,5 +191,39 @@ const start = define({
   search: { rank: 1, isOptIn: true },
 });
 
+const damage = z.enum(["truncate", "flip"]);
+
+const corrupt = define({
+  description: "Crash members and damage one file on their volumes before they restart.",
+  fields: {
+    damage: damage.meta({
+      description: "`truncate` cuts off the end of the file. `flip` inverts one bit.",
+      examples: ["truncate", "flip"],
+    }),
+    file: z
+      .string()
+      .min(1)
+      .max(200)
+      .default("*")
+      .meta({
+        description:
+          "Pattern for the end of the file's path, with `*` and `?`. Of the matching files that hold data, the most recently modified is damaged.",
+        examples: ["*.wal"],
+      }),
+    fromEnd: sizeSchema({ min: "1B", max: "1Gi" }).prefault("64B").meta({
+      description:
+        "Distance of the damage from the end of the data. Trailing zeros of a preallocated file do not count.",
+    }),
+    ...downtime,
+  },
+  stored: { corrupt: z.strictObject({ damage, file: z.string(), fromEnd: z.number() }) },
+  plan: (fields) => ({ corrupt: fields }),
+  ...{ ...restarts, done: "restarted with a damaged file", damagesFiles: true },
+  label: ({ corrupt: planned }) => planned && (planned.damage === "flip" ? "flipped bit" : "truncated file"),
+  canLoseData: true,
+  needs: ["volumes"],
+  search: { rank: 1, isOptIn: true }, // A member may rightly refuse to start afterwards.
+});
+
 /** Every fault that targets members. README.md describes how to add one. */
-export const memberFaults = { kill, pause, slow, rewire, wipe, power, clock, disk, memory, start };
+export const memberFaults = { kill, pause, slow, rewire, wipe, power, clock, disk, memory, start, corrupt };

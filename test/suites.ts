@@ -153,6 +153,12 @@ export const suites = {
     include: integration("mesh", "dht-members", "network-faults", "porcupine"),
     covers: ["checkers/linearizability", "nodes/mesh", "nodes/dht", "nodes/dht-js", "workloads/conductor/network"],
   },
+  corrupt: {
+    level: "all",
+    include: e2e("corrupt"),
+    setup: ["cluster"],
+    covers: ["workloads/conductor/faults/{corrupt,processes}.ts"],
+  },
   kv: {
     level: "all",
     include: e2e("kv-members", "kv-demos", "ui"),

@@ -59,8 +59,8 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   );
   return (typeof kinds === "object" ? kinds : usual).flatMap((kind) => {
     const { fields, required } = fieldsOf(nodes, kind);
-    const { erases, search, startsLate = false, canLoseData, isReplaced } = faultTraits[kind];
-    const forgets = startsLate || erases === "volumes" || (erases === "memory" && !isKept);
+    const { erases, damagesFiles, search, startsLate = false, canLoseData, isReplaced } = faultTraits[kind];
+    const forgets = startsLate || damagesFiles || erases === "volumes" || (erases === "memory" && !isKept);
     const lasts = required.includes("for");
     const found = (startsLate ? [latePlace(experiment, system)] : places["target" in fields ? "target" : "links"])
       .filter(({ mayForget, separatesTwins }) => (!forgets || mayForget) && (!separatesTwins || canLoseData))

@@ -10,7 +10,7 @@ import { cluster } from "../support/cluster.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** One run with every kind of member fault, except `kill` and `start` (downtime.test.ts) and `rewire` (mesh.test.ts). */
+/** One run with every kind of member fault, except `kill`, `start` (downtime.test.ts), `corrupt` (corrupt.test.ts) and `rewire` (mesh.test.ts). */
 const name = `member-faults-${process.pid}`;
 const experiment = `schema: orrery/v1
 name: ${name}
@@ -68,7 +68,7 @@ describe.skipIf(!cluster.available)("faults of members on the local cluster", ()
 
   test("the store survives every kind of fault without losing a write", () => {
     expectVerdict(run, "pass");
-    const kinds = [...faults.map(({ kind }) => kind), "kill", "start", "rewire"];
+    const kinds = [...faults.map(({ kind }) => kind), "kill", "start", "corrupt", "rewire"];
     expect(kinds.sort()).toEqual([...memberFaultKinds, "reconfigure"].sort());
   });
 

@@ -26,6 +26,8 @@ export interface Pod {
   readonly cpu: readonly ContainerCpu[];
   /** Names of the claims on its volumes. */
   readonly claims: readonly string[];
+  /** The paths at which its containers have these volumes. */
+  readonly volumePaths?: readonly string[];
   /** Limits in cores by container, as the kubelet has applied them. */
   readonly appliedCpu: ReadonlyMap<string, number>;
 }
@@ -47,6 +49,7 @@ const containerSchema = z.object({
   image: z.string().optional(),
   resources: resourcesSchema,
   restartPolicy: z.string().optional(),
+  volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })).optional(),
 });
 const containerStatus = z.object({
   name: z.string(),
@@ -76,7 +79,14 @@ export const podSchema = z.object({
   }),
   spec: z.object({
     nodeName: z.string().optional(),
-    volumes: z.array(z.object({ persistentVolumeClaim: z.object({ claimName: z.string() }).optional() })).optional(),
+    volumes: z
+      .array(
+        z.object({
+          name: z.string().optional(),
+          persistentVolumeClaim: z.object({ claimName: z.string() }).optional(),
+        }),
+      )
+      .optional(),
     containers: z.array(containerSchema),
     initContainers: z.array(containerSchema).optional(),
   }),
@@ -146,7 +156,13 @@ export function podOf(pod: PodObject): Pod {
   const containers = (status?.containerStatuses ?? []).filter(isMember);
   const held = status?.initContainerStatuses?.find(({ name }) => name === holdName)?.state;
   const hold = held?.running ? "running" : held?.terminated ? "ended" : "pending";
+  const claimed = (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) =>
+    persistentVolumeClaim ? name : [],
+  );
+  const mounts = spec.containers.flatMap(({ volumeMounts = [] }) => volumeMounts);
+  const volumePaths = [...new Set(mounts.flatMap(({ name, mountPath }) => (claimed.includes(name) ? mountPath : [])))];
   return {
+    ...(volumePaths.length > 0 && { volumePaths }),
     ...(spec.initContainers?.some(({ name }) => name === holdName) && { hold }),
     name: metadata.name,
     uid: metadata.uid,

@@ -52,14 +52,14 @@ test("a definition must state whether the fault can lose data", () => {
   // @ts-expect-error canLoseData is required
   ({ done: "stopped", state: "down", back: "up" }) satisfies FaultTraits;
   expect(faultKinds.filter((kind) => faultTraits[kind].canLoseData).sort()).toEqual(
-    ["clock", "disk", "kill", "memory", "partition", "pause", "power", "upgrade", "wipe"].sort(),
+    ["clock", "corrupt", "disk", "kill", "memory", "partition", "pause", "power", "upgrade", "wipe"].sort(),
   );
   expect(faultKinds.filter((kind) => faultTraits[kind].erases && !faultTraits[kind].canLoseData)).toEqual([]);
 });
 
 test("the lists of kinds follow from their needs", () => {
   expect(usualFaults).toEqual(["kill", "pause", "slow", "clock", "memory", "start"]);
-  expect(volumeFaults).toEqual(["wipe", "power", "disk"]);
+  expect(volumeFaults).toEqual(["wipe", "power", "disk", "corrupt"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "agents"))).toEqual(["power", "clock", "disk", "memory"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "privileged-agents"))).toEqual(["power", "memory"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "x86-64"))).toEqual(["clock", "disk"]);

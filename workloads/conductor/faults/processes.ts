@@ -33,8 +33,12 @@ set -- $victims
  * over its leadership. And a process that is killed before its pod is deleted is started again by the kubelet, and then
  * holds the volume that the pod's replacement needs. So the processes are stopped, which is said, and killed once SIGTERM
  * waits for one of them, or after five seconds; whoever runs this deletes the pod in between.
+ *
+ * @param meanwhile A script that runs while the processes are stopped, with their IDs as its arguments. It must print nothing
+ *   until it is done, because the first output makes the conductor delete the pod.
  */
-export const crash: PodCommand = script(`${stop}
+export const crashAfter = (meanwhile: string): PodCommand =>
+  script(`${stop}${meanwhile}
 echo "stopped $#"
 asked() { # true when SIGTERM, which is signal 15, waits for one of them
   for pid; do
@@ -53,6 +57,8 @@ kill -KILL "$@"
 echo "killed $#"
 [ -z "$shell" ] || kill -KILL $shell
 `);
+
+export const crash: PodCommand = crashAfter("");
 
 /** Stops a pod's processes for a while, as a machine does that hangs, and resumes them even if nobody waits for it. */
 export const pauseFor = (ms: number): PodCommand =>

@@ -1,6 +1,7 @@
 import type { MemberFaultKind } from "../../../schema/faults.ts";
 import { clock } from "./clock.ts";
 import type { FaultProgram } from "./context.ts";
+import { corrupt } from "./corrupt.ts";
 import { disk } from "./disk.ts";
 import { withDowntime } from "./downtime.ts";
 import { kill } from "./kill.ts";
@@ -15,6 +16,6 @@ import { wipe } from "./wipe.ts";
 type Programs = Readonly<Record<MemberFaultKind, FaultProgram>>;
 /** The program that injects and verifies each kind of member fault. */
 export const faultPrograms: Programs = {
-  ...{ kill: withDowntime(kill), wipe: withDowntime(wipe), power: withDowntime(power) },
+  ...{ kill: withDowntime(kill), wipe: withDowntime(wipe), power: withDowntime(power), corrupt: withDowntime(corrupt) },
   ...{ pause, slow, rewire, clock, disk, memory, start },
 };

@@ -1,0 +1,86 @@
+import type { PlannedMemberFault } from "../../../schema/run.ts";
+import type { FaultProgram } from "./context.ts";
+import { kill, killBy } from "./kill.ts";
+import { crashAfter, wordsOf } from "./processes.ts";
+
+type Damage = NonNullable<PlannedMemberFault["corrupt"]>;
+
+/** Searching a large preallocated file for the end of its data takes longer than a crash. */
+const limitMs = 60_000;
+
+const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+
+/**
+ * Returns a script that damages the newest matching file and prints `damaged <offset> <before> <after> <path>`. Its arguments are the
+ * IDs of the member's processes, because the shell's container reaches the volumes only through `/proc/<pid>/root`.
+ */
+export const damageScript = ({ damage, file, fromEnd }: Damage, volumePaths: readonly string[]): string => `
+files() {
+  for path in ${volumePaths.map(quoted).join(" ")}; do
+    for pid; do
+      [ -d "/proc/$pid/root$path" ] || continue
+      find "/proc/$pid/root$path/" -type f -size +0c -path ${quoted(`*/${file.replace(/^\/+/, "")}`)} -exec stat -c '%y|%n' {} +
+      break
+    done
+  done
+}
+data_end() { # the offset after the last byte that is not zero, found in ever smaller blocks
+  end=$(stat -c %s "$file")
+  for size in 262144 8192 256 16 1; do
+    block=$(((end + size - 1) / size))
+    while [ $block -gt 0 ] && [ "$(dd if="$file" bs=$size skip=$((block - 1)) count=1 | tr -d '\\0' | wc -c)" = 0 ]; do
+      block=$((block - 1))
+    done
+    end=$((block * size))
+  done
+  echo $end
+}
+byte() { dd if="$file" bs=1 skip=$offset count=1 | od -An -tu1; }
+files "$@" 2> /dev/null | sort -r | while IFS='|' read -r _ file; do
+  end=$(data_end 2> /dev/null)
+  [ "$end" -gt 0 ] || continue
+  offset=$((end > ${fromEnd} ? end - ${fromEnd} : 0))
+  if [ ${damage} = flip ]; then
+    before=$(byte)
+    printf "\\\\$(printf %o $((before ^ 1)))" | dd of="$file" bs=1 seek=$offset conv=notrunc
+    after=$(byte)
+  else
+    before=$(stat -c %s "$file")
+    truncate -s $offset "$file"
+    after=$(stat -c %s "$file")
+  fi 2> /dev/null
+  echo damaged $offset $before $after "\${file#/proc/*/root}"
+  break
+done`;
+
+/** Reads the output of {@link damageScript}; undefined if no file matched. */
+export function damageIn(output: string) {
+  const [, offset, before, after, path] = /^damaged (\d+) (\d+) (\d+) (.+)$/m.exec(output) ?? [];
+  return path === undefined
+    ? undefined
+    : { path, offset: Number(offset), before: Number(before), after: Number(after) };
+}
+
+/**
+ * Damages a file while the member's processes are stopped, and then kills them, so they never see the damage or repair it. It is
+ * proved like a kill, and by reading the file again.
+ */
+export const corrupt: FaultProgram = {
+  act: async (context, evidence, pods, watch) => {
+    const wanted = evidence.corrupt;
+    if (wanted === undefined) throw new Error("the run does not say how to damage a file");
+    const act = killBy(async ({ kubernetes, spec }, member, { name, volumePaths = [] }, onStopped) => {
+      const command = crashAfter(damageScript(wanted, volumePaths));
+      const end = await kubernetes.exec(spec.pods.namespace, name, command, { onOutput: onStopped, limitMs });
+      const damaged = damageIn(end.output);
+      if (damaged === undefined) evidence.reason = `${name} has no file with data that matches ${wanted.file}`;
+      else if (damaged.before === damaged.after) evidence.reason = `${damaged.path} of ${name} could not be changed`;
+      if (damaged !== undefined) member.damaged = damaged;
+      return wordsOf(end);
+    });
+    await act(context, evidence, pods, watch);
+  },
+  follow: kill.follow,
+  hit: (member) => kill.hit(member) && member.damaged?.before !== member.damaged?.after,
+  unproved: "the files were not seen damaged, and the pods replaced",
+};
