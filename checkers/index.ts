@@ -23,11 +23,15 @@ export interface CheckedSystem {
   /**
    * The operations that these metrics judge: writes that are read back, writes that are read back from each member, reads that must
    * return the latest value, writes that appear in the members' feeds, and transactions. An empty list means that the system cannot be measured
-   * for the metric. The default is any operation, or any write; for `missing_writes` it is the list of `lost_writes`.
+   * for the metric. The default is any operation, or any write; for `missing_writes` it is the list of `lost_writes`. A system with
+   * `hasBlocks` is a replicated log if it has a list for `lost_entries`.
    */
   readonly judged?: Readonly<
     Partial<
-      Record<"lost_writes" | "missing_writes" | "linearizable" | "replication" | "lost_transactions", readonly string[]>
+      Record<
+        "lost_writes" | "missing_writes" | "linearizable" | "replication" | "lost_transactions" | "lost_entries",
+        readonly string[]
+      >
     >
   >;
 }

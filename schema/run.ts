@@ -198,7 +198,11 @@ export const runSpecSchema = z.strictObject({
   replication: z.strictObject({ deadlineMs: z.number().positive() }).optional(),
   /** The members' blocks are watched, and the transactions of `operations` are looked up; absent where they are not. */
   chain: z
-    .strictObject({ depth: z.int().min(0), settleMs: z.number().positive(), operations: z.array(z.string()) })
+    .strictObject({
+      ...{ depth: z.int().min(0), settleMs: z.number().positive(), operations: z.array(z.string()) },
+      /** The blocks are the entries of a replicated log, so a hash does not cover earlier blocks. */
+      isLog: z.literal(true).optional(),
+    })
     .optional(),
   /** The names of the project's own checkers that judge this run. */
   checkers: z.array(z.string()).optional(),

@@ -29,6 +29,7 @@ export const chain: BuiltInChecker<Observed | null> = {
       ...count("acknowledged transactions that are not in the final chain"),
       keyFigure: { name: "transactions lost" },
     },
+    lost_entries: count("acknowledged entries that are not in a replicated log after the load"),
     reorgs: { kind: "count", text: "largest number of times that one member replaced its latest blocks" },
     reorg_depth: { kind: "count", text: "largest number of blocks that a member replaced at once" },
     finality_gap: { kind: "duration", text: "longest time without a new final block at any member", floor: 500 },
@@ -54,6 +55,7 @@ export const chain: BuiltInChecker<Observed | null> = {
       ...{ metric: "changed_final_blocks", max: 0, strict: true },
       description: "A block that counted as final was replaced.",
     },
+    "lost-entries": { description: "The log lost acknowledged entries.", metric: "lost_entries", max: 0 },
     "stuck-member": { description: "A member did not catch up.", metric: "stuck_members", max: 0 },
     "duplicate-transaction": {
       ...{ metric: "duplicate_transactions", max: 0 },
@@ -81,12 +83,18 @@ export const chain: BuiltInChecker<Observed | null> = {
   },
   whyNotCompared: ({ definition }) =>
     definition?.includesWarmup ? undefined : "it is measured by polling; name it with --metric to judge it",
-  judgedOperations: ({ subject, percentile }, system) =>
-    percentile !== undefined ? [subject] : subject.endsWith("_transactions") ? transactionsOf(system) : undefined,
+  judgedOperations: ({ subject, percentile }, system) => {
+    if (subject === "lost_entries") return system.judged?.lost_entries ?? [];
+    return percentile !== undefined
+      ? [subject]
+      : subject.endsWith("_transactions")
+        ? transactionsOf(system)
+        : undefined;
+  },
   objectiveProblem: (metric, place, _, system) =>
     chain.judgedOperations?.(metric, system)?.length === 0
       ? {
-          rule: `${metric.subject} needs an operation that submits transactions.`,
+          rule: `${metric.subject} needs an operation that submits transactions${metric.subject === "lost_entries" ? ", and `entry` in network.chain.block" : ""}.`,
           fix: [{ [place]: null }, "add `transaction` to that operation"],
         }
       : undefined,
@@ -100,7 +108,8 @@ export const chain: BuiltInChecker<Observed | null> = {
     }),
   plan: ({ network }, system) => {
     const { depth = 0, settle: settleMs = defaultSettleMs } = system.finality?.(network) ?? {};
-    const spec = { chain: { depth, settleMs, operations: [...transactionsOf(system)] } };
+    const log = system.judged?.lost_entries && ({ isLog: true } as const);
+    const spec = { chain: { depth, settleMs, operations: [...transactionsOf(system)], ...log } };
     return { spec, afterLoadMs: settleMs + finishLimitMs };
   },
   record: async (worker) => {

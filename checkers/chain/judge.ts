@@ -8,6 +8,7 @@ import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import { FinalBlocks } from "./agreement.ts";
 import { judgeCatchUp, type MemberProgress, type Network, progressOf, releasesOf } from "./catch-up.ts";
 import { Peak, Timeline } from "./heights.ts";
+import { findingsInLogTerms, inLogTerms, tableInLogTerms } from "./log-terms.ts";
 import type { Observed } from "./read.ts";
 import { type ChainRun, type Findings, fixes, listOf, noFindings, podOf, timeOf } from "./run.ts";
 import { chainSection } from "./section.ts";
@@ -47,10 +48,11 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   blocks.judge(found, share);
   judgeTwins(run, twins, heads, blocks, found);
   // With conflicting final blocks, there is no single chain to catch up with or to look up transactions in.
-  if (found.violations.length === 0) {
-    judgeCatchUp(run, members, network, found);
-    transactions.judge(found, Object.keys(systemOf(experiment.network).times));
-  }
+  // The entries of a log are still looked up, because a replaced entry usually means that acknowledged ones were lost.
+  const isAgreed = found.violations.length === 0;
+  if (isAgreed) judgeCatchUp(run, members, network, found);
+  const isReread = settings.isLog && run.all.unreadEntries === undefined && !run.all.isInterrupted;
+  if (isAgreed || isReread) transactions.judge(found, Object.keys(systemOf(experiment.network).times));
   const hasLost = (found.metrics.lost_transactions ?? 0) > 0;
   const stall = measurePace(run, network, hasLost, found);
   const reorgs = measureReorgs(run, found);
@@ -71,21 +73,25 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
           `of ${plural(transactions.acknowledged, "acknowledged transaction")}, ${lost === 0 ? "none" : formatCount(lost)} ${lost > 1 ? "were" : "was"} lost`,
         ]),
   ].join("; ");
+  const worded = settings.isLog
+    ? { ...findingsInLogTerms(found), text: inLogTerms(text), tables: tables.map(tableInLogTerms) }
+    : { ...found, text, tables };
   return {
-    ...found,
-    ...{ text, tables, coverage: `${coverage}.`, samples: transactions.samples },
+    ...worded,
+    ...{ coverage: `${settings.isLog ? inLogTerms(coverage) : coverage}.`, samples: transactions.samples },
     ...((settings.operations.length > 0 || finals.steps.length > 1) && {
       progress: {
         timesMs: finals.steps.map(({ atMs }) => atMs),
         untilMs: run.all.endMs,
-        text: "no block became final",
+        text: settings.isLog ? "no entry was appended" : "no block became final",
       },
     }),
     explain: (metric) => {
-      if (metric.endsWith("_transactions") && transactions.acknowledged === 0) return "no transaction was acknowledged";
+      if (/_(transactions|entries)$/.test(metric) && transactions.acknowledged === 0)
+        return "no transaction was acknowledged";
       return Number.isFinite(found.metrics[metric]) ? undefined : whyNoValue(metric, found);
     },
-    section: (summary) => chainSection(run, endpoints, { ...found, text, tables }, summary),
+    section: (summary) => chainSection(run, endpoints, worded, summary),
   };
 }
 
@@ -195,6 +201,10 @@ function judgeCoverage(
         : unchecked.length > 0
           ? `no recent block of ${listOf(unchecked.map(({ endpoint }) => endpoint.pod))} could be compared${problemOf(unchecked)}.`
           : undefined;
+  if (run.all.unreadEntries !== undefined) {
+    const unreadText = `members did not answer ${plural(run.all.unreadEntries, "request")} for their entries after the load${problemOf(members)}.`;
+    found.unknown.push({ text: unreadText, fix: fixes.reread });
+  }
   if (text !== undefined) found.unknown.push({ text, fix: `${fixes.section} ${fixes.pruned}` });
   else if (finals.at(run.all.endMs) <= start && heads.at(run.all.endMs) > heads.at(run.measureFromMs) + 1) {
     const text = `the head rose to ${heads.at(run.all.endMs)}, but the final height stayed at ${start}, so no block of this run was compared.`;

@@ -1,7 +1,7 @@
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run.ts";
 import type { Clock } from "../../workloads/core/clock.ts";
-import { type BlockReader, UnreadableAnswer } from "../../workloads/core/connector.ts";
+import { type BlockReader, NoEntry, UnreadableAnswer } from "../../workloads/core/connector.ts";
 import type { ChainLog } from "./rows.ts";
 
 /** The latest block is read again this often, because it can be replaced while the height stays the same. */
@@ -10,6 +10,8 @@ const verifyEveryUs = 2_000_000;
 const mostAttempts = 3;
 /** Limits the memory for a member that reports an absurd height. */
 const mostQueued = 10_000;
+/** The number of concurrent requests while a log is read again. */
+const readsAtOnce = 4;
 
 export interface WatchContext {
   readonly reader: BlockReader;
@@ -43,6 +45,8 @@ export class MemberWatch {
   #base: number | undefined;
   /** The latest hash that was read, by height above the base. */
   readonly #hashes: string[] = [];
+  /** True for each height above the base at which a block was ever read. */
+  readonly #shown: boolean[] = [];
   /** The heights that must still be read as final, with the number of failed attempts. */
   readonly #queue = new Map<number, number>();
   #queuedUpTo = 0;
@@ -100,6 +104,28 @@ export class MemberWatch {
     await this.#readBlocks();
   }
 
+  /**
+   * Reads positions of a replicated log again, because an entry does not cover the earlier ones as a hash does. A missing entry counts
+   * as a replacement.
+   *
+   * @param positions Positions at which some member has had an entry
+   * @returns the number of positions that could not be read
+   */
+  async reread(positions: readonly number[]): Promise<number> {
+    const [base = 0, left] = [this.#base, positions.values()];
+    const isRead = async (position: number) => this.#canRead && (await this.#read(position, base, true)) !== "failed";
+    let unread = 0;
+    const work = async (): Promise<void> => {
+      for (const position of left) if (!(await isRead(position)) && !(await isRead(position))) unread += 1;
+    };
+    await Promise.all(Array.from({ length: readsAtOnce }, work));
+    return unread;
+  }
+
+  hasShown(height: number): boolean {
+    return this.#shown[height - (this.#base ?? 0)] === true;
+  }
+
   get #canRead(): boolean {
     return this.state !== "silent" && !this.#context.signal.aborted;
   }
@@ -145,16 +171,20 @@ export class MemberWatch {
     return result === "failed" ? Math.min(height + 1, tip) : undefined;
   }
 
-  async #read(height: number, base: number): Promise<"new" | "same" | "replaced" | "failed"> {
+  /** @param mustExist The block is final, and its absence is a result instead of a failure. */
+  async #read(height: number, base: number, mustExist = false): Promise<"new" | "same" | "replaced" | "failed"> {
     const { reader, log, clock, take } = this.#context;
     while (this.#queuedUpTo < this.final && this.#queue.size < mostQueued) this.#queue.set(++this.#queuedUpTo, 0);
-    const isFinal = height <= this.final;
+    const isFinal = mustExist || height <= this.final;
     const block = await reader.block(this.endpoint, height).catch((error: unknown) => {
+      if (mustExist && error instanceof NoEntry) return { hash: `none@${height}`, transactions: [] };
       this.blockProblem = `height ${height}: ${messageOf(error)}`;
+      return undefined;
     });
     if (block === undefined) return "failed";
     const [known, hash] = [this.#hashes[height - base], take(height, block, isFinal, this.endpoint.pod)];
     this.#hashes[height - base] = hash;
+    this.#shown[height - base] = true;
     const wasQueued = isFinal && this.#queue.delete(height);
     if (hash === known && !wasQueued) return "same";
     log.chain_blocks.add({

@@ -15,6 +15,8 @@ const watchEndSchema = z.strictObject({
   exampleTransaction: z.string().nullable(),
   /** Describes the first block for which two members returned different transactions. */
   differentBodies: z.string().nullable(),
+  /** The entries of a replicated log that members did not return after the load; absent if there are none. */
+  unreadEntries: z.int().optional(),
   /** The last error for a block, by the ordinal of the member. */
   blockProblems: z.record(z.string(), z.string()),
 });

@@ -15,11 +15,13 @@ const earlierBlocks = 20;
 const membersPerWorker = 3;
 /** The final blocks that are read again at the end, over all members. */
 const rereadBlocks = 400;
+/** Limits the memory for a log that has reported an absurd position. */
+const mostGone = 1_000_000;
 
 /** Watches the members from before the load until they have caught up and the worker's transactions are final. */
 export function record(
   { spec, index, clock, stop, over }: Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over">,
-  { depth, settleMs, operations }: NonNullable<RunSpec["chain"]>,
+  { depth, settleMs, operations, isLog }: NonNullable<RunSpec["chain"]>,
   reader: BlockReader,
 ): BuiltInRecorder {
   const log = newChainLog(index);
@@ -54,12 +56,15 @@ export function record(
   const intervalUs = pollEveryMs(spec.endpoints.length) * 1000;
 
   let startHeight: number | null = null;
+  /** The highest final height that any member has ever reported. */
+  let peak = -1;
   const follow = async (member: MemberWatch, place: number): Promise<void> => {
     let atUs = clock.nowUs() + (place * intervalUs) / watched.length;
     while (!pollsEnded.signal.aborted && !over.aborted) {
       await sleepUntil(clock, atUs);
       atUs = clock.nowUs() + intervalUs;
       await member.poll();
+      if (!isTwin(member.endpoint)) peak = Math.max(peak, member.final);
       if (
         startHeight !== null ||
         members.some(({ state }) => state === undefined) ||
@@ -74,6 +79,26 @@ export function record(
 
   const hasConflict = (): boolean => index === 0 && finalHashes.size > finalHeights.size;
   let [waitFromUs, target] = [0, -1];
+  /**
+   * Reads a log again from the members that answer, and returns the number of failed reads. A member is not asked for entries that it
+   * merely lags behind, unless the log has become shorter at all members and the wait for these entries is over.
+   */
+  const rereadLog = async (): Promise<number> => {
+    const answering = members.filter(({ state }) => state === "ok");
+    const isOver =
+      answering.length === members.length && (hasConflict() || clock.nowUs() >= waitFromUs + settleMs * 1000);
+    const end = Math.max(highestFinal(), startHeight ?? 0);
+    const gone = Array.from({ length: isOver ? Math.min(peak - end, mostGone) : 0 }, (_, above) => end + 1 + above);
+    // A member that never showed an entry has not lost it, and must not appear to differ from those that did.
+    const isAsked = (position: number, member: MemberWatch): boolean =>
+      position <= member.final ||
+      (isOver && position > highestFinal() && (member.hasShown(position) || !finalHeights.has(position)));
+    const positions = [...new Set([...finalHeights, ...gone])];
+    const unread = await Promise.all(
+      answering.map((member) => member.reread(positions.filter((position) => isAsked(position, member)))),
+    );
+    return unread.reduce((sum, count) => sum + count, 0);
+  };
   return {
     completed: (operation) => {
       if (!operations.includes(operation.operation)) return;
@@ -88,7 +113,8 @@ export function record(
     }),
     afterLoad: async () => {
       waitFromUs = clock.nowUs();
-      target = highestFinal();
+      // A log may have become shorter, and must then regain its entries.
+      target = isLog ? peak : highestFinal();
       // Transactions that failed after the last final block are a sign of a halt, and the wait shows whether it ends.
       const isSettled = (): boolean =>
         hasConflict() ||
@@ -104,9 +130,11 @@ export function record(
       const cancel = clock.schedule(endUs + (stop.aborted ? 0 : finishLimitMs * 1000), () => readsEnded.abort());
       await following;
       await Promise.all(members.map((member) => member.finish(Math.max(5, rereadBlocks / members.length))));
+      const unreadEntries = isLog && index === 0 ? await rereadLog() : 0;
       cancel();
       const observations: WatchEnd = {
         ...{ startHeight, target, waitFromMs: waitFromUs / 1000, endMs: endUs / 1000, isInterrupted: stop.aborted },
+        ...(unreadEntries > 0 && { unreadEntries }),
         differentBodies: transactions.differentBodies ?? null,
         exampleTransaction: transactions.example ?? null,
         blockProblems: Object.fromEntries(

@@ -24,6 +24,7 @@ export interface Findings {
 export const fixes = {
   section: "Check the `chain` section against one node with `orrery conformance`.",
   pruned: "Let members keep their recent blocks, and let faults end before the load does.",
+  reread: "Append fewer entries, so that each member can return all of them within 15 s, or read the members' logs.",
   slow: "If finality takes longer than the wait, increase network.chain.settle.",
   twin: "Start the partition earlier, or start the twin late, shortly before it: a twin can stall while it is connected to its member.",
   unique: "Make each transaction unique, for example with {value}.",

@@ -27,6 +27,8 @@ export class Transactions {
   #found = 0;
   #duplicates = 0;
   #duplicateAtMs = never;
+  /** When the last lost transaction was due, since the start of the measure phase. */
+  #lastLostMs = -never;
   #example: string | undefined;
   /** An id that was acknowledged more often than it is in the chain. */
   #repeated: string | undefined;
@@ -83,7 +85,9 @@ export class Transactions {
       for (const [percentile, share] of Object.entries(quantiles))
         metrics[`${name}.${percentile}`] = nearestRank(times.all, share) ?? never;
     }
-    const isJudged = objectives.some(({ metric }) => /_transactions$|\.(finality|inclusion)\./.test(metric));
+    if (settings.isLog) this.#judgeLog({ metrics, violations });
+    const isJudged =
+      settings.isLog || objectives.some(({ metric }) => /_transactions$|\.(finality|inclusion)\./.test(metric));
     const hasExcess = objectives.some(({ metric, max = never }) => metric === "lost_transactions" && this.lost > max);
     if (this.#undecided > 0) {
       (isJudged && !hasExcess ? unknown : warnings).push({
@@ -91,7 +95,7 @@ export class Transactions {
         fix: `${fixes.pruned} ${fixes.slow}`,
       });
     }
-    if (this.lost > 0 && !objectives.some(({ metric }) => metric === "lost_transactions")) {
+    if (this.lost > 0 && !settings.isLog && !objectives.some(({ metric }) => metric === "lost_transactions")) {
       const text = `${formatCount(this.lost)} of ${plural(this.acknowledged, "acknowledged transaction")} did not reach the final chain.`;
       warnings.push({ text, fix: "To fail such runs, add the objective {metric: lost_transactions, max: 0}." });
     }
@@ -103,6 +107,14 @@ export class Transactions {
       atMs: Math.round(this.#duplicateAtMs - this.#run.measureFromMs),
       proof: { caption: "Duplicate transactions", heads: ["transaction", "heights"], rows: this.#duplicateRows },
     });
+  }
+
+  /** Unlike the acknowledgement of a mempool, that of a log is a promise. */
+  #judgeLog({ metrics, violations }: Pick<Findings, "metrics" | "violations">): void {
+    metrics.lost_entries = this.lost;
+    if (this.lost === 0) return;
+    const cause = `the log lost ${formatCount(this.lost)} of ${plural(this.acknowledged, "acknowledged transaction")}`;
+    violations.unshift({ kind: "lost-entries", cause, text: cause, atMs: Math.round(this.#lastLostMs) });
   }
 
   /** Matches the operations of one worker with the places of their ids in the final chain, acknowledged operations first. */
@@ -138,6 +150,8 @@ export class Transactions {
             timeOf(run, dueMs),
             other.get(id) ?? "no block",
           ]);
+        if (acknowledged === 1 && height === undefined && !isUndecided)
+          this.#lastLostMs = Math.max(this.#lastLostMs, dueMs - run.measureFromMs);
         if (dueMs < run.measureFromMs) continue;
         const finalMs = height === undefined ? never : this.#finals.reachedAtMs(height);
         const includedMs = Math.min(finalMs, seenAtMs.get(this.#hashAt(height ?? -1) ?? "") ?? never);

@@ -5,7 +5,7 @@ import type { Random } from "../../workloads/core/random.ts";
 import { sampledKeysOf, sampledShare } from "./sample-size.ts";
 
 /** The key of a write, and whether it is one of the sample; see {@link WriteEffect.sampled}. */
-export type ChosenKey = Pick<WriteEffect, "key" | "sampled">;
+export type ChosenKey = Pick<WriteEffect, "key" | "sampled" | "isNearFault">;
 
 /**
  * A random sample of a stream of unknown length, in a fixed number of places: each item has the same chance to be in it at the

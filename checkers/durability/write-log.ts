@@ -56,7 +56,9 @@ export interface ExpectedKey {
   readonly shows: { readonly writes: number; readonly deletes: number };
 }
 
-interface WrittenKey extends Pick<WriteEffect, "sampled" | "cumulative"> {
+type Traits = Pick<WriteEffect, "sampled" | "cumulative" | "isNearFault">;
+
+interface WrittenKey extends Traits {
   /** Those that can still be the last. */
   readonly writes: readonly Write[];
   readonly tried: number;
@@ -87,13 +89,14 @@ export class WriteLog {
     this.add(key, { value, startUs: sentUs, acknowledgedUs, settledUs }, how);
   }
 
-  add(key: string, write: Write, { sampled, cumulative }: Pick<WriteEffect, "sampled" | "cumulative"> = {}): void {
+  add(key: string, write: Write, { sampled, cumulative, isNearFault }: Traits = {}): void {
     const known = this.#keys.get(key) ?? unwritten;
     const counts = isAcknowledged(write);
     if (counts) this.#acknowledged[write.value === null ? "deletes" : "writes"] += 1;
     this.#keys.set(key, {
       ...(sampled !== undefined && { sampled }),
       ...(cumulative && { cumulative }),
+      ...(isNearFault && { isNearFault }),
       writes: possiblyFinal([...known.writes, { ...write, value: fingerprint(write.value) }]),
       tried: known.tried + 1,
       acknowledged: known.acknowledged + (counts ? 1 : 0),
@@ -111,16 +114,21 @@ export class WriteLog {
     }
   }
 
-  /** Keys to be read back, in random order: first those of the fair sample. */
+  /** Keys to be read back, in random order: first all that were last written near a fault, then those of the fair sample. */
   chosen(random: Random): ExpectedKey[] {
     const [fair, others] = [new Reservoir(mostKeys), new Reservoir(mostKeys)];
     const chosen: { fair: ExpectedKey[]; others: ExpectedKey[] } = { fair: [], others: [] };
+    const nearFaults: ExpectedKey[] = [];
     for (const expected of this.expected()) {
+      if (this.#keys.get(expected.key)?.isNearFault && nearFaults.length < 2 * mostKeys) {
+        nearFaults.push(expected);
+        continue;
+      }
       const isFair = expected.shows.writes + expected.shows.deletes > 0;
       const place = (isFair ? fair : others).place(random);
       if (place !== undefined) chosen[isFair ? "fair" : "others"][place] = expected;
     }
-    return [...shuffled(chosen.fair, random), ...shuffled(chosen.others, random)];
+    return [nearFaults, chosen.fair, chosen.others].flatMap((keys) => shuffled(keys, random));
   }
 }
 

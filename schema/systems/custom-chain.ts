@@ -21,10 +21,16 @@ const heightRequest = z
 const blockRequest = z
   .strictObject({
     ...requestFields(blockLanguage, { path: "/block?height={height}", text: "{height}" }),
-    hash: expressionField(answerLanguage, "string").meta({
-      description: "Expression for the hash of the block.",
-      examples: ["json.result.block_id.hash"],
-    }),
+    hash: expressionField(answerLanguage, "string")
+      .optional()
+      .meta({ description: "Expression for the hash of the block.", examples: ["json.result.block_id.hash"] }),
+    entry: expressionField(answerLanguage, "string")
+      .optional()
+      .meta({
+        description:
+          "For a replicated log, instead of `hash` and `transactions`: expression for the entry at position `{height}`. Status 404 means that there is no entry.",
+        examples: ["json.value"],
+      }),
     transactions: expressionField(answerLanguage, "list")
       .optional()
       .meta({
@@ -33,6 +39,12 @@ const blockRequest = z
       }),
   })
   .superRefine((written, context) => {
+    const isLog = written.entry !== undefined;
+    if (isLog ? (written.hash ?? written.transactions) !== undefined : written.hash === undefined) {
+      const message = "a block needs `hash`, and a replicated log has `entry` instead of hash and transactions";
+      const value = { get: "/block/{height}", ...(isLog ? { entry: "body" } : { hash: "json.hash" }) };
+      return context.addIssue({ code: "custom", message, params: { value } });
+    }
     checkRequest(written, context, blockLanguage);
     if (written.call === undefined && !uses(written, "height"))
       context.addIssue({ code: "custom", message: "the request for a block must contain {height} or {height.hex()}" });

@@ -174,6 +174,13 @@ export const operationSchema = z
 export const uses = (request: AnyRequest, name: string): boolean =>
   new RegExp(`\\{[^}]*\\b${name}\\b`).test(JSON.stringify(request));
 
+const noVariables = new Language({});
+
+/** The request that initializes a network before the load. */
+export const prepareSchema = z
+  .strictObject({ ...requestFields(noVariables, { path: "/topics/load", text: "3" }), ok })
+  .superRefine((written, context) => checkRequest(written, context, noVariables));
+
 /** The question that tells which member leads. */
 export const roleSchema = z
   .strictObject({

@@ -17,7 +17,7 @@ import {
   programFields,
   secretsOf,
 } from "./custom-pods.ts";
-import { operationSchema, roleSchema } from "./custom-requests.ts";
+import { operationSchema, prepareSchema, roleSchema } from "./custom-requests.ts";
 import { setupProblems, setupSchema } from "./custom-setup.ts";
 import { textWarnings } from "./custom-texts.ts";
 import { twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
@@ -47,6 +47,11 @@ const network = z
         description: "Auxiliary pods, such as bootnodes, that receive no load. They use the members' image by default.",
         examples: [{ bootnode: { replicas: 1, args: ["--bootnode"], ports: { peer: 9000 } } }],
       }),
+    prepare: prepareSchema.optional().meta({
+      description:
+        "Request that member 0 receives before the load of every run, for example to create a topic or a table. It is retried for 45 s and must be idempotent.",
+      examples: [{ put: "/topics/load" }],
+    }),
     role: roleSchema.optional().meta({
       description: "Request that identifies the leader; without it, the network has no leader.",
       examples: [{ get: "/status", leader: "json.isLeader" }],
@@ -97,6 +102,9 @@ export const custom = defineSystem({
       judged: {
         ...{ lost_writes: reads.length > 0 ? writes : [], linearizable: latest, replication: [] },
         lost_transactions: names(({ transaction }) => transaction),
+        ...((chain as Partial<Section["chain"]>)?.block?.entry !== undefined && {
+          lost_entries: names(({ transaction }) => transaction),
+        }),
       },
       ...(chain !== undefined && { hasBlocks: true }),
       ...(latest.length > 0 && writes.length > 0 ? { linearizable: true } : {}),
@@ -138,8 +146,9 @@ export const custom = defineSystem({
     })
     .prefault({})
     .meta({ description: "The keys and values that operations use." }),
-  client: ({ operations, ports, ready, role, connector, chain }) => ({
+  client: ({ operations, ports, ready, role, connector, chain, prepare }) => ({
     ...{ operations, ports: portsFor("TCP", ports), ready, role, connector },
+    ...(prepare && { prepare }),
     ...(chain && { chain: { head: chain.head, block: chain.block, final: chain.final } }),
   }),
   finality: ({ chain }) => ({
@@ -192,7 +201,8 @@ const podsIn = (section: Section): (readonly [place: string, pods: PodSection])[
 ];
 
 /** Every request that a section describes, with its place. */
-const requestsIn = ({ role, operations, chain }: Section) => [
+const requestsIn = ({ role, operations, chain, prepare }: Section) => [
+  ["prepare", prepare] as const,
   ["role", role] as const,
   ...chainRequestsIn(chain),
   ...Object.entries(operations).map(([name, one]) => [`operations.${name}`, one] as const),
@@ -223,7 +233,10 @@ function portProblems(section: Section): Finding[] {
 /** Transactions that cannot be looked up in blocks. */
 const transactionProblems = ({ operations, chain }: Section): Finding[] =>
   Object.entries(operations)
-    .filter(([, { transaction }]) => transaction !== undefined && chain?.block.transactions === undefined)
+    .filter(
+      ([, { transaction }]) =>
+        transaction !== undefined && (chain?.block.transactions ?? chain?.block.entry) === undefined,
+    )
     .map(([name]) => ({
       path: `network.operations.${name}.transaction`,
       rule: "the transaction cannot be looked up, because network.chain.block.transactions is not set.",

@@ -10,7 +10,7 @@ import type { Objective } from "../../schema/objectives.ts";
 import type { FaultEvidence, RunSpec } from "../../schema/run.ts";
 import { validatorFields } from "../../schema/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
-import { type BlockReader, UnreadableAnswer } from "../../workloads/core/connector.ts";
+import { type BlockReader, NoEntry, UnreadableAnswer } from "../../workloads/core/connector.ts";
 import { VirtualClock } from "../unit/workloads/support/virtual-clock.ts";
 import { uniformRandom } from "./random.ts";
 
@@ -24,6 +24,9 @@ export interface View {
   readonly keeps?: number;
   /** It returns blocks without their transactions. */
   readonly hasOnlyHeaders?: boolean;
+  /** A position of a log that has no entry, or another entry. */
+  readonly lacks?: number;
+  readonly changes?: number;
 }
 
 /** A chain whose state is a function of time. Tests replace parts of it to plant a defect. */
@@ -37,6 +40,7 @@ export interface SimulatedChain {
   /** The members answer a request for the final height, which trails the head by `depth`. */
   reportsFinal: boolean;
   finalAtMost?: number;
+  isLog?: true;
   heightAt(ms: number): number;
   /** Returns undefined while the member does not answer. */
   view(member: number, ms: number): View | undefined;
@@ -132,7 +136,9 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1): Promise<B
       },
     }),
     block: async ({ ordinal }, height) => {
-      const { head, branch, hasOnlyHeaders, keeps = Number.POSITIVE_INFINITY } = await look(ordinal);
+      const { head, branch, hasOnlyHeaders, lacks, changes, keeps = Number.POSITIVE_INFINITY } = await look(ordinal);
+      if (chain.isLog && (height > head || height === lacks)) throw new NoEntry("there is no entry");
+      if (height === changes) return { hash: `changed-${height}`, transactions: [] };
       if (height > head || height <= head - keeps || random() < chain.errors)
         throw new UnreadableAnswer("no such block");
       const hash = chain.hashOf(height, branch !== undefined && height >= branch.from ? branch.name : "main");
@@ -140,6 +146,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1): Promise<B
     },
   };
   const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);
+  if (chain.isLog) spec.chain.isLog = true;
   const signal = new AbortController().signal;
   const work = Array.from({ length: chain.workers }, async (_, index) => {
     const recorder = record({ spec, index, clock, stop: signal, over: signal }, spec.chain, reader);

@@ -15,6 +15,8 @@ export interface OperationContext {
   readonly headers: Readonly<Record<string, string>>;
   /** Given by the outcome that asked for this operation, see {@link Outcome.next}; absent for all others. */
   readonly subject?: unknown;
+  /** The time from the start of the warm-up until the operation was sent; absent outside a load. */
+  readonly elapsedMs?: number;
   /** Rest of its time-out, in ms; the operation must settle by the end of it. */
   remainingMs(): number;
 }
@@ -52,6 +54,8 @@ export interface WriteEffect {
    * sample of all writes. See `SampledKeys`. Absent: the key tells as much if nothing else was written to it.
    */
   readonly sampled?: boolean;
+  /** It was sent close to the time of a fault, so its key is read back before all others. See `GuardedKeys`. */
+  readonly isNearFault?: true;
   /** It can take effect only where all earlier writes of its key did, so that reading it back shows them all. */
   readonly cumulative?: true;
 }
@@ -220,6 +224,9 @@ export interface Trial {
 
 /** A member answered, but not with what was asked for. For example, it has pruned the block. */
 export class UnreadableAnswer extends Error {}
+
+/** A member of a replicated log answered that it has no entry at a position. */
+export class NoEntry extends UnreadableAnswer {}
 
 /** Reads the chain of one member at a time. Each function throws {@link UnreadableAnswer}, or another error if there is no answer. */
 export interface BlockReader {

@@ -262,6 +262,7 @@ export class Load {
       random,
       ...(subject === undefined ? {} : { subject }),
       headers: span?.headers ?? noHeaders,
+      elapsedMs: (sentUs - this.#plan.startUs) / 1000,
       remainingMs: () => (deadlineUs - this.#clock.nowUs()) / 1000,
     };
     this.#observer.sent(operation, intendedUs);

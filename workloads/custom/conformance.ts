@@ -10,6 +10,7 @@ import { type AskOnce, compileAskOnce } from "./ask.ts";
 import { chainRules } from "./chain-rules.ts";
 import { compileMeaning, isRedirect, statusText } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
+import { prepareNetwork } from "./prepare.ts";
 import { secretHeaderValues } from "./requests.ts";
 import { roleLimitMs } from "./role.ts";
 import { leaderIn } from "./trials.ts";
@@ -56,7 +57,13 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
   };
 
   const rules: Record<string, () => Promise<void>> = {};
-  const { role } = here;
+  const { prepare, role } = here;
+  if (prepare !== undefined) {
+    rules["prepare succeeds, also when it is repeated"] = async () => {
+      await prepareNetwork(here, endpoint, limitMs);
+      await prepareNetwork(here, endpoint, limitMs);
+    };
+  }
   if (role !== undefined) {
     rules["it reports the leader"] = async () => {
       const answer = await withLimit(role, roleLimitMs)(endpoint, { key: "", value: "" });

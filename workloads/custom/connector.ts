@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { GuardedKeys } from "../../checkers/durability/guarded-keys.ts";
 import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run.ts";
@@ -18,6 +19,7 @@ import { compileMeaning, compileTransaction, type Meaning } from "./meaning.ts";
 import { CalledMember, loadOwnConnector } from "./own-connector.ts";
 import { Pace } from "./pace.ts";
 import { clientSchema } from "./parameters.ts";
+import { prepareNetwork } from "./prepare.ts";
 import { atPort, compileRequest, secretHeaderValues } from "./requests.ts";
 
 export { blocks } from "./blocks.ts";
@@ -35,6 +37,7 @@ const parametersSchema = clientSchema.extend({
 /** Connects one worker to members that the experiment describes. */
 export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promise<Connector> {
   const parameters = parametersSchema.parse(spec.parameters);
+  if (worker === 0) await prepareNetwork(parameters, spec.endpoints[0]);
   const choose = keyChoice(parameters);
   const first = seededRandom(spec.seed, worker).below(spec.endpoints.length);
   const prefix = `w${worker}-`;
@@ -42,9 +45,11 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   const { operations, ports, ready } = parameters;
   const deletes = Object.keys(spec.operations).some((name) => operations[name]?.deletes);
   const written = new SampledKeys(spec, (place) => `${prefix}sampled-${place}`, deletes);
+  const guarded = new GuardedKeys(spec);
   const keyFor = ({ writes, deletes }: Operation, context: OperationContext): ChosenKey => {
     const key = prefix + choose(context.random);
-    return writes ? written.forWrite(key, context) : deletes ? written.forDelete(key, context) : { key };
+    if (!writes && !deletes) return { key: guarded.forRead(key) };
+    return guarded.forWrite(writes ? written.forWrite(key, context) : written.forDelete(key, context), context);
   };
   const groups = new Map<string, Members>();
   /** The members at one port; those that are asked for the latest value are asked whether they are ready or not. */

@@ -127,6 +127,6 @@ async function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal)
 
 /** A short word for an error: its code, such as `econnrefused`, or the first word of its message, such as `readonly`. */
 function codeOf(error: unknown): string {
-  const said = error instanceof Error && "code" in error ? String(error.code) : messageOf(error);
+  const said = String((error instanceof Error && "code" in error ? error.code : undefined) ?? messageOf(error));
   return /^\w{1,32}/.exec(said.toLowerCase())?.[0] ?? "failed";
 }

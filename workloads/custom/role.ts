@@ -79,9 +79,9 @@ function compileQuestion(client: Client): Question {
 
 /** The way to ask a member who leads; without a question for that, one that any member answers. */
 function compileAsk(client: Client): AskOnce {
-  const { role: question, ready, operations } = client;
+  const { role: question, ready, operations, chain } = client;
   const reads = Object.values(operations).find(({ reads }) => reads !== undefined);
-  const asked =
-    question ?? (reads?.call === undefined ? { get: ready?.get ?? "/", port: ready?.port, headers: {} } : reads);
+  const called = [reads, chain?.head].find((request) => request?.call !== undefined); // the members may not speak HTTP
+  const asked = question ?? called ?? { get: ready?.get ?? "/", port: ready?.port, headers: {} };
   return compileAskOnce(asked, client, roleLimitMs);
 }

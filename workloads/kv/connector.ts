@@ -1,5 +1,6 @@
 import { Agent } from "undici";
 import { z } from "zod";
+import { GuardedKeys } from "../../checkers/durability/guarded-keys.ts";
 import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import type { Endpoint, RunSpec } from "../../schema/run.ts";
 import { keyDistribution } from "../../schema/systems/system.ts";
@@ -37,29 +38,32 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   const keyOf = (context: OperationContext): string => keyPrefix + choose(context.random);
   const deletes = spec.operations.delete !== undefined;
   const written = new SampledKeys(spec, (place) => `${keyPrefix}sampled-${place}`, deletes);
+  const guarded = new GuardedKeys(spec);
   const makeValue = valueMaker(worker, spec.run, parameters.valueSize);
 
   return {
     operations: {
       put: async (context) => {
-        const chosen = written.forWrite(keyOf(context), context);
+        const chosen = guarded.forWrite(written.forWrite(keyOf(context), context), context);
         const body = () => makeValue(context.sequence); // made each time: what waits holds no value in memory
         const asked = await ask(members, { method: "PUT", path: pathOf(chosen.key), body }, context);
         return writeOutcome(chosen, body(), asked);
       },
       delete: async (context) => {
-        const chosen = written.forDelete(keyOf(context), context);
+        const chosen = guarded.forWrite(written.forDelete(keyOf(context), context), context);
         return writeOutcome(chosen, null, await ask(members, { method: "DELETE", path: pathOf(chosen.key) }, context));
       },
       get: async (context) => {
-        const key = keyOf(context);
+        const key = guarded.forRead(keyOf(context));
         const asked = await ask(members, { method: "GET", path: pathOf(key) }, context);
         const outcome = outcomeOf(asked);
         return outcome.ok ? { ...outcome, read: { key, value: foundIn(asked.attempt) } } : outcome;
       },
       /** Reads what one member has, which may be old. */
       get_local: async (context) =>
-        outcomeOf(await ask(members, { method: "GET", path: `${pathOf(keyOf(context))}?local=true` }, context)),
+        outcomeOf(
+          await ask(members, { method: "GET", path: `${pathOf(guarded.forRead(keyOf(context)))}?local=true` }, context),
+        ),
     },
     requests: {
       put: { method: "PUT", path: "/kv/{key}" },

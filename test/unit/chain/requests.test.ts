@@ -6,10 +6,12 @@ import { describe, expect, type TestContext, test } from "vitest";
 import { planRun } from "../../../components/workload/run-spec.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import { runSpecSchema } from "../../../schema/run.ts";
-import { UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { NoEntry, UnreadableAnswer } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { checkServer } from "../../../workloads/custom/conformance.ts";
-import { blocks, connect } from "../../../workloads/custom/connector.ts";
+import { blocks, connect, role } from "../../../workloads/custom/connector.ts";
+import { clientSchema } from "../../../workloads/custom/parameters.ts";
+import { prepareNetwork } from "../../../workloads/custom/prepare.ts";
 import { blocks as quorumBlocks } from "../../../workloads/quorum/connector.ts";
 import { stubChain, stubSection } from "../../support/stub-chain.ts";
 
@@ -53,6 +55,51 @@ async function rpcServer({ onTestFinished }: TestContext, resultOf: (method: str
 }
 const call = (method: string, ...params: unknown[]) => ({ post: "/", json: { jsonrpc: "2.0", id: 1, method, params } });
 const context = { sequence: 1, random: seededRandom(1, 1), headers: {}, remainingMs: () => 5_000 };
+
+describe("a replicated log", () => {
+  const connector = `export const connect = () => ({ entry: ({ height }) => (height > 2 ? null : "same") });`;
+  const log = (more: object = {}) => withChain({ block: { call: "entry", entry: "body", ...more } }, { connector });
+
+  test("has one transaction at each position, and equal entries at two positions differ", async () => {
+    const spec = specOf(log());
+    const read = async (position: number) =>
+      await blocks(spec.parameters)?.block(endpointAt("http://node:1"), position);
+    const [first, second] = [await read(1), await read(2)];
+    expect([spec.chain?.isLog, first?.transactions, second?.transactions]).toEqual([true, ["same"], ["same"]]);
+    expect(first?.hash).not.toBe(second?.hash);
+    await expect(read(3)).rejects.toThrow(NoEntry);
+  });
+
+  test("without HTTP and without roles, a member that returns its last position counts as running", async () => {
+    const called = `export const connect = ({ ordinal }) => ({ last: () => (ordinal === 0 ? 1 : Promise.reject(new Error("down"))) });`;
+    const { parameters } = specOf(withChain({ head: { call: "last", height: "body" } }, { connector: called }));
+    const members = [0, 1].map((ordinal) => role(endpointAt("http://127.0.0.1:1", ordinal), [], parameters));
+    expect(await Promise.all(members)).toEqual([{ pod: "member-0", ordinal: 0, role: "member" }, undefined]);
+  });
+
+  test("has no hashes, and a chain has no lost entries", () => {
+    expect(() => specOf(log({ hash: "body" }))).toThrow("`entry` instead of hash");
+    expect(() => specOf(custom(), { objectives: [{ metric: "lost_entries", max: 0 }] })).toThrow("`entry` in network");
+  });
+});
+
+describe("the prepare request", () => {
+  const network = custom({ prepare: { ...call("create"), ok: "json.result == 'created'" } });
+
+  test("is sent by the first worker until it succeeds", async (t) => {
+    const results = ["created", "no leader", undefined];
+    const spec = specOf(network, {}, [await rpcServer(t, () => results.pop())]);
+    await (await connect(spec, { worker: 1 })).close();
+    expect(results).toHaveLength(3);
+    await (await connect(spec, { worker: 0 })).close();
+    expect(results).toEqual([]);
+  });
+
+  test("ends the run with its last failure", async (t) => {
+    const [client, node] = [clientSchema.parse(specOf(network).parameters), await rpcServer(t, () => "exists")];
+    await expect(prepareNetwork(client, node, 0)).rejects.toThrow(/prepare did not succeed at member-0.*is false/);
+  });
+});
 
 describe("reading a chain", () => {
   test.for([

@@ -21,6 +21,7 @@ beforeEach(async () => {
     seed: 7,
     run: "storm",
     operations: { get: 1 },
+    faults: [],
     parameters: { keys: 100, valueSize: 16, distribution: "uniform" },
     endpoints: members.map(({ endpoint }) => endpoint),
   } as unknown as RunSpec;

@@ -73,6 +73,7 @@ export const mistakes: readonly Mistake[] = [
   ["ceramic", { "network.groups": [{ ipfs: { kind: "rust" } }], "workload.operations": { ipfs_put: 1 } }],
   ["custom", { "network.image": 7 }],
   ["custom", { "network.image": { go: "example.com/node@latest" } }],
+  ["custom", { "network.image": { conda: ["etcd"] } }],
   ["custom", { "network.image": { pull: "example/node:1" } }],
   ["custom", { "network.image": { files: { node: "./node" } } }, { "network.image": { files: { "/node": "./node" } } }],
   ...[
@@ -120,6 +121,8 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { "network.operations": { get: { call: "get" } } }, request({})],
   // schema/systems/custom-chain.ts
   ["custom", chain({ final: "latest" }), chain({})],
+  ["custom", chain({ block: { get: "/block/{height}" } })],
+  ["custom", chain({ block: { get: "/block/{height}", hash: "body", entry: "body" } })],
   ["custom", chain({ block: { get: "/block", hash: "body" } }), chain({})],
   ["custom", request({ transaction: "key" })],
   ["custom", { ...chain({}), objectives: [{ metric: "forked_heights", max: 3 }] }],

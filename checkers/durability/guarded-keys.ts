@@ -1,0 +1,66 @@
+import { faultTraits } from "../../schema/faults.ts";
+import type { RunSpec } from "../../schema/run.ts";
+import type { OperationContext } from "../../workloads/core/connector.ts";
+import { sampledKeysOf } from "./sample-size.ts";
+import type { ChosenKey } from "./sampled-keys.ts";
+
+/** Writes that are sent this long before the planned time of a fault are guarded. */
+const beforeMs = 1_000;
+/** A fault acts up to this much later than planned, so writes stay guarded until then. */
+const afterMs = 2_000;
+
+interface Version {
+  readonly number: number;
+  /** The planned time of the fault that the last write was close to. Later writes must not overwrite that write. */
+  readonly faultMs: number | undefined;
+}
+
+/**
+ * Prevents the load from overwriting a write that a fault may have lost. Many bugs lose only the last one or two writes before a
+ * crash, and a sample would miss them. Once the fault is due, such a key is retired: later operations use a new version of it,
+ * such as `key-v1`, and the retired key is read back after the load.
+ */
+export class GuardedKeys {
+  /** The planned times of the faults that can lose data, since the start of the load. */
+  readonly #faultsMs: readonly number[];
+  readonly #versions = new Map<string, Version>();
+  /** The number of keys that each fault may still retire. It bounds the additional data as for the sample. */
+  readonly #budgets: Map<number, number>;
+
+  constructor({ faults, phases, workers, parameters }: Pick<RunSpec, "faults" | "phases" | "workers" | "parameters">) {
+    const timed = faults.filter(({ kind, when }) => faultTraits[kind].canLoseData && when === undefined);
+    this.#faultsMs = timed.map(({ atMs }) => phases.warmupMs + atMs).sort((one, other) => one - other);
+    const budget = Math.ceil(sampledKeysOf(workers, parameters) / timed.length);
+    this.#budgets = new Map(this.#faultsMs.map((atMs) => [atMs, budget]));
+  }
+
+  /** Returns the current version of a key. */
+  forRead(key: string): string {
+    const number = this.#versions.get(key)?.number ?? 0;
+    return number === 0 ? key : `${key}-v${number}`;
+  }
+
+  /** Returns the key for a write or a delete. */
+  forWrite(chosen: ChosenKey, { elapsedMs = Number.NaN }: Pick<OperationContext, "elapsedMs">): ChosenKey {
+    const faultMs = this.#faultsMs.find((atMs) => elapsedMs >= atMs - beforeMs && elapsedMs <= atMs + afterMs);
+    const known = this.#versions.get(chosen.key);
+    if (known === undefined && faultMs === undefined) return chosen;
+    const number = (known?.number ?? 0) + Number(this.#retires(known?.faultMs, elapsedMs));
+    this.#versions.set(chosen.key, { number, faultMs });
+    return {
+      // New versions are more frequent near faults, so they are not a fair sample of all writes.
+      ...(number > 0 && { sampled: false }),
+      ...chosen,
+      key: this.forRead(chosen.key),
+      ...(faultMs !== undefined && { isNearFault: true }),
+    };
+  }
+
+  /** A fault never acts early, so a write before its planned time hides no loss. */
+  #retires(faultMs: number | undefined, elapsedMs: number): boolean {
+    if (faultMs === undefined || elapsedMs < faultMs) return false;
+    const left = this.#budgets.get(faultMs) ?? 0;
+    this.#budgets.set(faultMs, left - 1);
+    return left > 0;
+  }
+}

@@ -1,0 +1,84 @@
+import { expect, test } from "vitest";
+import { inLogTerms } from "../../../checkers/chain/log-terms.ts";
+import { judgeSimulated, loadToMs, plainChain, type SimulatedChain, type View } from "../../support/simulated-chain.ts";
+
+/** A log with one position for each transaction of the load. `defect` changes what a member shows. */
+function logWith(defect: (member: number, ms: number, head: number) => Partial<View> | "down" = () => ({})) {
+  const log = plainChain({ isLog: true, members: 3, blockMs: 250 });
+  log.view = (member, ms) => {
+    const head = log.heightAt(Math.min(ms, loadToMs));
+    const changes = defect(member, ms, head);
+    return changes === "down" ? undefined : { head, ...changes };
+  };
+  return log;
+}
+
+async function outcomeOf(log: SimulatedChain) {
+  const { violations = [], unknown = [], ...rest } = await judgeSimulated(log);
+  return {
+    ...rest,
+    kinds: violations.map(({ kind }) => kind),
+    texts: [...violations, ...unknown].map(({ text }) => text),
+  };
+}
+
+test("a correct log passes, in the terms of a log", async () => {
+  const { texts, text, metrics } = await outcomeOf(logWith());
+  expect([texts, metrics.lost_entries]).toEqual([[], 0]);
+  expect(text).toMatch(
+    /^\d+ positions were compared at 3 members, without a difference; of 48 acknowledged entries, none/,
+  );
+});
+
+test("a member that restarts with a shorter log and catches up is correct", async () => {
+  const restarts = logWith((member, ms) =>
+    member > 0 || ms < 5_000 || ms > 9_000 ? {} : ms < 7_000 ? "down" : { head: 3 },
+  );
+  expect((await outcomeOf(restarts)).texts).toEqual([]);
+});
+
+test.each(["lacks", "changes"])("a member that later %s one old entry fails the run", async (defect) => {
+  const { kinds, texts } = await outcomeOf(
+    logWith((member, ms) => (member === 1 && ms > 9_000 ? { [defect]: 11 } : {})),
+  );
+  expect(kinds).toEqual(["forked-chain", "changed-final-block"]);
+  expect(texts[1]).toContain("member-1 replaced its entry at position 11");
+});
+
+test("a log that vanishes at all members has lost its entries", async () => {
+  const log = logWith((_, ms) => (ms > loadToMs - 100 ? { head: 0 } : {}));
+  log.placesOf = (_, sentMs) => [log.heightAt(sentMs)];
+  const { kinds, metrics } = await outcomeOf(log);
+  expect([kinds[0], metrics.lost_entries]).toEqual(["lost-entries", 48]);
+});
+
+test("entries that are beyond the end of a log that started again are lost as well", async () => {
+  const log = logWith((_, ms) =>
+    ms < 11_100 ? {} : ms < 12_000 ? "down" : { head: 9, branch: { name: "new", from: 1 } },
+  );
+  log.placesOf = (_, sentMs) => (sentMs < 11_100 ? [log.heightAt(sentMs) + 1] : []);
+  const { kinds, metrics } = await outcomeOf(log);
+  expect([kinds, metrics.lost_entries]).toEqual([["lost-entries", "changed-final-block"], 48]);
+});
+
+test("one acknowledged entry that no member ever showed fails the run without an objective", async () => {
+  const log = logWith();
+  log.placesOf = (_, sentMs) => (sentMs === 5_000 ? [] : [log.heightAt(sentMs) + 1]);
+  expect((await outcomeOf(log)).texts).toEqual(["the log lost 1 of 48 acknowledged entries"]);
+});
+
+test("an entry that is appended twice fails the run", async () => {
+  const log = logWith();
+  log.placesOf = (_, sentMs) => [1, ...(sentMs === 5_000 ? [3] : [])].map((later) => log.heightAt(sentMs) + later);
+  expect((await outcomeOf(log)).kinds).toEqual(["duplicate-transaction"]);
+});
+
+test("entries that cannot be read again leave the run without a verdict", async () => {
+  const { kinds, texts } = await outcomeOf(logWith((member, ms) => (member === 2 && ms > 9_000 ? { keeps: 20 } : {})));
+  expect([kinds, texts]).toEqual([[], [expect.stringMatching(/did not answer \d+ requests for their entries/)]]);
+});
+
+test("names of fields and metrics are not reworded", () => {
+  const names = "chain.block, `transaction`, block_lag and network.chain.settle";
+  expect(inLogTerms(`Final blocks of the chain. See ${names}.`)).toBe(`Entries of the log. See ${names}.`);
+});

@@ -1,0 +1,41 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { z } from "zod";
+import { messageOf } from "../../schema/errors.ts";
+import type { Endpoint } from "../../schema/run.ts";
+import { compileExcerpt } from "../core/failures.ts";
+import { compileAskOnce } from "./ask.ts";
+import { compileMeaning } from "./meaning.ts";
+import type { clientSchema } from "./parameters.ts";
+import { secretHeaderValues } from "./requests.ts";
+
+const attemptLimitMs = 10_000;
+const pauseMs = 250;
+
+/**
+ * Sends the `prepare` request of an experiment to one member until it succeeds.
+ *
+ * @throws Error with the last failure if it has not succeeded within the limit
+ */
+export async function prepareNetwork(
+  client: z.output<typeof clientSchema>,
+  member: Endpoint | undefined,
+  limitMs = 45_000,
+): Promise<void> {
+  const { prepare } = client;
+  if (prepare === undefined || member === undefined) return;
+  const [ask, meaningOf] = [compileAskOnce(prepare, client, attemptLimitMs), compileMeaning(prepare)];
+  const endMs = performance.now() + limitMs;
+  for (;;) {
+    const meaning = await ask(member, { key: "", value: "" }).then(meaningOf, (error: unknown) => ({
+      problem: messageOf(error),
+    }));
+    if (!("problem" in meaning)) return;
+    if (performance.now() + pauseMs > endMs) {
+      const problem = compileExcerpt(secretHeaderValues(prepare))(meaning.problem, 300);
+      throw new Error(
+        `network.prepare did not succeed at ${member.pod} within ${limitMs / 1000} s: ${problem}. It runs before every run, so it must also succeed on a network that is already prepared.`,
+      );
+    }
+    await sleep(pauseMs);
+  }
+}
