@@ -1,16 +1,18 @@
 /**
- * Repeats the table in docs/known-bugs.md: runs both sides of each example on new networks, and then a fault search on the faulty
- * side. Exits with 1 unless every bug is reproduced. An interrupted command continues with the runs that are in the results folder.
+ * Repeats the table in docs/known-bugs.md: runs both sides of each example, and then a fault search on the faulty side. Exits with 1
+ * unless every bug is reproduced. Studies that are in the results folder are reused; remove it to start again.
  *
  * Usage: npm run known-bugs -- [--runs 5] [--search 15m | --search none] [--results results/known-bugs] [example...]
  */
 import { spawnSync } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { runFolders } from "../analysis/results/run-folders.ts";
 import { findStudy, readStudy } from "../analysis/study/folders.ts";
-import { analyse } from "../analysis/summary.ts";
+import { exitCodes } from "../schema/errors.ts";
+import { loadExperiment } from "../schema/load.ts";
+import { faultChoices } from "../schema/study/fault-choices.ts";
+import type { StudyRecord } from "../schema/study/record.ts";
 import { studySchemaVersion } from "../schema/study/study.ts";
 import { type KnownBug, knownBugs } from "./known-bugs/examples.ts";
 import { isReproduced, markdownTable, type Outcome, type Row, validRuns } from "./known-bugs/table.ts";
@@ -28,47 +30,63 @@ const bugs = knownBugs().filter(({ name }) => names.length === 0 || names.includ
 if (!/^\d+$/.test(values.runs)) throw new Error(`--runs needs a number of runs, not "${values.runs}".`);
 const unknown = names.find((name) => !bugs.some((bug) => bug.name === name));
 if (unknown !== undefined) throw new Error(`examples/known-bugs has no ${unknown}.yaml.`);
-const mostInvalid = 3;
 
-function orrery(...args: string[]): void {
-  const { status, error } = spawnSync(process.execPath, ["cli/orrery.js", ...args], { stdio: ["ignore", 2, 2] });
-  const hasResult = [0, 1, 2, 5].includes(status ?? -1);
-  if (!hasResult) throw new Error(`orrery ${args.join(" ")} ended with ${error?.message ?? `exit code ${status}`}.`);
-}
-
-async function runSide({ name, file, fixed }: KnownBug, side: "faulty" | "fixed"): Promise<Outcome[]> {
-  const results = join(values.results, side);
-  const made: Outcome[] = [];
-  for (;;) {
-    for (const folder of (await runFolders(results, name)).slice(made.length))
-      made.push((await analyse(folder)).summary);
-    const valid = validRuns(made).length;
-    if (valid >= runs || made.length - valid >= mostInvalid) return made;
-    console.error(`\n${name}, ${side} side: run ${valid + 1} of ${runs}`);
-    orrery("run", file, ...(side === "fixed" ? ["--set", fixed] : []), "--destroy", "--results", results);
-  }
-}
-
-/** Every search has the same settings. It gets the network and the load of the example, but not its faults. */
-async function search({ name, file }: KnownBug): Promise<Row["search"]> {
-  const results = join(values.results, "search");
+/**
+ * Runs or resumes a study of an example, unless its results are complete.
+ *
+ * @param kind The folder of the study's results
+ */
+async function study(
+  { name, file }: KnownBug,
+  kind: string,
+  { fields, flags }: { readonly fields: object; readonly flags: readonly string[] },
+  isComplete: (record: StudyRecord | undefined) => boolean,
+): Promise<StudyRecord | undefined> {
+  const results = join(values.results, kind);
   const read = async () => {
-    const folder = await findStudy(results, `${name}/break`);
+    const folder = await findStudy(results, `${name}/${kind}`);
     return folder === undefined ? undefined : await readStudy(folder);
   };
   const earlier = await read();
-  if (values.search === "none" || earlier?.current === null) return earlier;
-  const study = { schema: studySchemaVersion, experiment: resolve(file), break: { with: "all", for: "15m" } };
-  const [path, found] = [join(results, name, "break.yaml"), join(results, name, "studies", "found")];
-  await mkdir(join(results, name), { recursive: true });
-  await writeFile(path, JSON.stringify(study));
-  orrery("study", path, "--budget", values.search, "--results", results, "--found", found);
+  if (isComplete(earlier)) return earlier;
+  const path = join(results, name, `${kind}.yaml`);
+  await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, JSON.stringify({ schema: studySchemaVersion, experiment: resolve(file), ...fields }));
+  console.error(`\n${name}: ${kind}`);
+  const args = ["cli/orrery.js", "study", path, ...flags, "--destroy", "--results", results];
+  const { status, error } = spawnSync(process.execPath, args, { stdio: ["ignore", 2, 2] });
+  const hasResult = [exitCodes.pass, exitCodes.fail, exitCodes.invalid, exitCodes.inconclusive].some(
+    (code) => code === status,
+  );
+  if (!hasResult) throw new Error(`node ${args.join(" ")} ended with ${error?.message ?? `exit code ${status}`}.`);
   return await read();
+}
+
+async function side(bug: KnownBug, kind: string, ...flags: string[]): Promise<Outcome[]> {
+  const isComplete = (record?: StudyRecord) => validRuns(record?.runs ?? []).length >= runs;
+  return (await study(bug, kind, { fields: { repeat: runs }, flags }, isComplete))?.runs ?? [];
+}
+
+/**
+ * Every search has the same settings. It gets the network and the load of the example, but not its faults. It tries every kind of
+ * fault that leaves synced data intact, because only then is a lost write the fault of the program.
+ */
+async function search(bug: KnownBug): Promise<Row["search"]> {
+  const choices = faultChoices((await loadExperiment(bug.file)).experiment, "all");
+  const kinds = [...new Set(choices.flatMap(({ fault, forgets }) => (forgets ? [] : fault.kind)))];
+  const flags = ["--budget", values.search, "--found", join(values.results, "found", bug.name)];
+  const isComplete = (record?: StudyRecord) => values.search === "none" || record?.current === null;
+  return await study(
+    bug,
+    "search",
+    { fields: { break: { with: kinds, for: "15m", recover: "30s" } }, flags },
+    isComplete,
+  );
 }
 
 const rows: Row[] = [];
 for (const bug of bugs) {
-  const [faulty, fixed] = [await runSide(bug, "faulty"), await runSide(bug, "fixed")];
+  const [faulty, fixed] = [await side(bug, "faulty"), await side(bug, "fixed", "--set", bug.fixed)];
   rows.push({ bug, faulty, fixed, search: await search(bug) });
 }
 console.log(markdownTable(rows));
