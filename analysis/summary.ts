@@ -2,6 +2,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
 import { servedOperations } from "../schema/judged-operations.ts";
 import type { Objective } from "../schema/objectives.ts";
+import { podChanges } from "../schema/pod-changes.ts";
 import {
   type ObjectiveResult,
   type Reason,
@@ -25,7 +26,7 @@ import { linksSummary } from "./metrics/link-outcomes.ts";
 import { operationTotals } from "./metrics/merge.ts";
 import { noiseFloors } from "./metrics/noise.ts";
 import { referenceOf } from "./metrics/own.ts";
-import { imagesDuring, podChanges, unwantedRestarts } from "./metrics/pod-changes.ts";
+import { imagesDuring, unwantedRestarts } from "./metrics/pod-changes.ts";
 import { dueFrom } from "./metrics/rows.ts";
 import { boundedMetrics, type Metrics, metricsOf } from "./metrics/run-metrics.ts";
 import { failingOperations, failingResults } from "./metrics/success.ts";
@@ -85,7 +86,7 @@ async function wholeRun(data: RunData): Promise<WholeRun | null> {
     return null;
   }
   const { startAtMs } = conductor;
-  if (startAtMs === null || workers.length !== spec.workers) {
+  if (startAtMs === null || conductor.endedInWarmUp !== undefined || workers.length !== spec.workers) {
     return null;
   }
   const measureFromMs = startAtMs + spec.phases.warmupMs;
@@ -211,7 +212,7 @@ function clockOf({ index, result }: WorkerData): NonNullable<Summary["clocks"]>[
 }
 
 /** Notes for readers of a run whose numbers can be believed. */
-function remarksOn({ experiment, spec }: RunData, whole: WholeRun | null): Reason[] {
+function remarksOn({ experiment, spec, environment }: RunData, whole: WholeRun | null): Reason[] {
   const remarks: Reason[] = [];
   const add = (check: string, text: string, fix: string): void => void remarks.push({ check, text, fix });
   if (experiment?.objectives.length === 0) {
@@ -230,8 +231,13 @@ function remarksOn({ experiment, spec }: RunData, whole: WholeRun | null): Reaso
     const { fromMs, forMs } = whole.halt;
     const at = formatMs(Math.max(0, fromMs - whole.measureFromMs));
     const text = `The network halted for ${formatMs(forMs)}, starting ${at} into the measure phase: no write succeeded.`;
-    const fix =
-      "Faults may have left too few members to make progress, or an election may have taken long. Read the members' logs for that time.";
+    const cause =
+      environment?.nodeIncidents !== undefined
+        ? "A node failed during the run, which may be the cause."
+        : whole.spec.faults.length > 0
+          ? "Faults may have left too few members to make progress, or an election may have taken long."
+          : "The experiment has no faults that could explain this.";
+    const fix = `${cause} Read the members' logs for that time.`;
     add("halt", text, fix);
   }
   return remarks;

@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Experiment } from "../schema/experiment.ts";
 import { keepsLogs } from "../schema/log-lines.ts";
+import { declaredZones, readsZoneLabels } from "../schema/placement.ts";
 import { type Endpoint, holdName } from "../schema/run.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import { dataRecordName } from "../schema/upgrades.ts";
@@ -10,7 +11,7 @@ import { type Deployed, keptTemplates, nothingDeployed } from "./kubernetes/depl
 import { labelsOf, ownFileSystem } from "./kubernetes/labels.ts";
 import { expiring, securedNamespace } from "./kubernetes/namespace.ts";
 import { denyAll } from "./kubernetes/network-policy.ts";
-import { onNodes } from "./kubernetes/pod.ts";
+import { scheduling } from "./kubernetes/scheduling.ts";
 import { knownRecord, recordOf } from "./kubernetes/stored-data.ts";
 import { conductorName, conductorPort, namespaceOf } from "./names.ts";
 import { Observability } from "./observability/observability.ts";
@@ -71,11 +72,7 @@ export class Simulation extends pulumi.ComponentResource {
   constructor(name: string, args: SimulationArgs, opts?: pulumi.ComponentResourceOptions) {
     const { experiment, target, rootSecret, connector } = args;
     const { deployed = nothingDeployed } = args;
-    const transformations = [
-      ...onNodes(experiment.network.nodeSelectorTerms),
-      ...expiring(args.expires),
-      keptTemplates(deployed),
-    ];
+    const transformations = [scheduling(experiment), ...expiring(args.expires), keptTemplates(deployed)];
     super("orrery:components:Simulation", name, {}, { ...opts, provider: target.provider, transformations });
     const labels = labelsOf({ instance: experiment.name, name: experiment.name, component: "simulation" });
     const place = namespaceOf(experiment.name);
@@ -128,6 +125,7 @@ export class Simulation extends pulumi.ComponentResource {
         wipes: faultsNeed(experiment, "volume-deletion"),
         holds,
         upgrades: upgradesMembers(experiment),
+        readsNodes: readsZoneLabels(experiment),
       },
       inside,
     );
@@ -145,6 +143,7 @@ export class Simulation extends pulumi.ComponentResource {
               target,
               conductor,
               network,
+              members,
               changesNodes: changesNodes(experiment),
             },
             { parent: this },
@@ -173,7 +172,10 @@ export class Simulation extends pulumi.ComponentResource {
 
     this.namespace = namespace.created;
     this.conductor = { service: conductorName, port: conductorPort };
-    this.members = network.endpoints;
+    const zones = declaredZones(experiment, members);
+    this.members = network.endpoints.apply((all) =>
+      all.map((member) => (zones?.has(member.ordinal) ? { ...member, zone: zones.get(member.ordinal) } : member)),
+    );
     this.readyReplicas = pulumi
       .all(network.ready.filter((one) => k8s.apps.v1.StatefulSet.isInstance(one)).map(({ status }) => status))
       .apply((sets) => sets.reduce((sum, status) => sum + (status?.readyReplicas ?? 0), 0));

@@ -301,7 +301,7 @@ export const pulledImages: Readonly<Record<string, string>> = {
 };
 
 /** Names whose upstream images hold programs for amd64 alone, ganache's in its image for arm64 too. */
-const amd64Upstream: readonly string[] = ["ceramic-anchor-service", "ganache", "tessera"];
+const amd64Upstream: readonly string[] = ["ceramic-anchor-service", "ceramic-one", "ganache", "tessera"];
 
 /** True for upstream's images that arm64 nodes cannot run. */
 export const isForAmd64Alone = (reference: string): boolean =>

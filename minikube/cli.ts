@@ -88,6 +88,7 @@ export class StartFailure extends Error {
  */
 export async function start(
   options: MinikubeOptions,
+  isNew: boolean,
   onStep: (text: string) => void,
   signal?: AbortSignal,
 ): Promise<void> {
@@ -98,7 +99,7 @@ export async function start(
     // Errors without an exit code are hints and boxes around them. With --force, minikube goes on after a reason.
     if (event?.type.endsWith(".error") && event.data.exitcode) reasons.push(event.data);
   };
-  const result = await minikube(startArgs(options), { signal, onLine });
+  const result = await minikube(startArgs(options, isNew), { signal, onLine });
   if (result.code === 0) return;
   const words = reasons.flatMap(({ message = "", advice = "" }) => [message, advice.includes("{{") ? "" : advice]);
   throw new StartFailure(
@@ -108,12 +109,14 @@ export async function start(
 }
 
 /** Command line of `minikube start` for some options. */
-export function startArgs(options: MinikubeOptions): string[] {
+export function startArgs(options: MinikubeOptions, isNew: boolean): string[] {
   return [
     "start",
     `--profile=${options.profile}`,
     "--driver=docker",
     ...(process.getuid?.() === 0 ? ["--force"] : []), // without it, minikube refuses that driver to root
+    // The default runtime, Docker Engine, does not report resized containers. An existing profile cannot change its runtime.
+    ...(isNew ? ["--container-runtime=containerd"] : []),
     "--output=json",
     `--cpus=${options.cpus}`,
     `--memory=${megabytes(options.memory)}mb`,

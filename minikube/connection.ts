@@ -140,7 +140,7 @@ async function startCluster(options: MinikubeOptions, isNew: boolean, preparing:
   const { progress, signal } = preparing;
   let done = 0;
   const onStep = (detail: string) => progress.update(task, { done: ++done, detail });
-  const start = () => minikube.start(options, onStep, signal);
+  const start = () => minikube.start(options, isNew, onStep, signal);
   await runTask(progress, task, start).catch(async (error: unknown) => {
     if (isNew) await cleanUp(options.profile, progress);
     if (!(error instanceof minikube.StartFailure)) throw error;

@@ -11,15 +11,19 @@ import { heightProblems, timelinesOf } from "./height-problems.ts";
 import { linkProblems, memberProblems } from "./link-problems.ts";
 import { logProblems, logWarnings } from "./log-problems.ts";
 import { objectiveProblems, objectiveWarnings } from "./objective-problems.ts";
+import { placementProblems, withDeclaredZones } from "./placement.ts";
 import { traitsOf } from "./promql.ts";
 import { requestProblems } from "./request-problems.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
 
 /** Problems of a well-formed experiment that no single field shows. */
-export function crossFieldProblems(experiment: Experiment): Problem[] {
+export function crossFieldProblems(written: Experiment): Problem[] {
+  const system = systemOf(written.network);
+  const misplaced = placementProblems(written, system.members(written.network));
+  const experiment = misplaced.length > 0 ? written : withDeclaredZones(written, system.members(written.network));
   const { network, workload, faults, actions } = experiment;
-  const system = systemOf(network);
   const findings = [
+    ...misplaced,
     ...system.problems(network),
     ...system.loadProblems(network, workload),
     ...(system.faultProblems?.(network, faults) ?? []),

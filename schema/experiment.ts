@@ -8,6 +8,7 @@ import { linkFaultKinds } from "./link-faults.ts";
 import type { MeasuredSystem } from "./metrics.ts";
 import { objectiveSchema } from "./objectives.ts";
 import { observeSchema } from "./observe.ts";
+import { placementSchema } from "./placement-section.ts";
 import { requestActionSchema } from "./request-action.ts";
 import { type AnySystem, type SystemName, systems, withDescribed } from "./systems/index.ts";
 import { durationSchema } from "./units.ts";
@@ -67,6 +68,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       .default(1)
       .meta({ description: "Seed for all random choices; the same seed gives the same plan and the same load." }),
     network,
+    placement: placementSchema.optional(),
     workload: z
       .strictObject({
         operations: operationsSchema(definition),

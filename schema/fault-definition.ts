@@ -6,6 +6,8 @@ import { durationSchema } from "./units.ts";
 export type FaultNeed =
   | "volumes" // Members store data on volumes.
   | "neighbors" // The system's connector can change the neighbors of a member.
+  | "pod-exec" // The conductor runs a command in the pod, over the WebSocket protocol of Kubernetes 1.30.
+  | "pod-resize" // The kubelet changes the limits of a running container, and reports them.
   | "agents" // A fault agent runs on every node.
   | "privileged-agents" // The agents may change the node itself: its mounts and memory limits.
   | "x86-64" // The agents patch or trace processes, which they support on this architecture only.

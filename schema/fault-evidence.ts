@@ -1,10 +1,13 @@
 import { z } from "zod";
 import { faultKinds, storedParameters } from "./faults.ts";
-import { linkChoiceSchema, linkSchema, linkShapeSchema } from "./links.ts";
+import { isOnLinks } from "./link-set.ts";
+import { linkChoiceSchema, linkGroupsSchema, linkSchema, linkShapeSchema } from "./links.ts";
+import { ordinalsSchema, placeSchemas } from "./places.ts";
 
 export const faultTarget = z.union([
   z.strictObject({ role: z.string(), count: z.int().min(1) }),
-  z.strictObject({ ordinals: z.array(z.int().min(0)).min(1) }),
+  ordinalsSchema,
+  ...placeSchemas,
   // Results of older runs have one.
   z.strictObject({ ordinal: z.int().min(0) }).transform(({ ordinal }) => ({ ordinals: [ordinal] })),
 ]);
@@ -18,12 +21,15 @@ const observationSchema = z.strictObject({ atMs: z.number(), what: z.string() })
 export const faultEvidenceSchema = z.strictObject({
   index: z.int().min(0),
   kind: z.enum(faultKinds),
-  /** Members that were meant; there for faults that hit members. */
+  /** Members that were meant; there for faults that hit members. A node or zone is replaced by its members when the fault acts. */
   target: faultTarget.optional(),
   /** The choice that was asked for, and the links that it came to; there for faults on links. */
   choice: linkChoiceSchema.optional(),
   shape: linkShapeSchema.optional(),
+  /** Absent for more than 40,000 links. */
   links: z.array(linkSchema).optional(),
+  /** The same links in a compact form; absent in older results. */
+  linkGroups: linkGroupsSchema.optional(),
   /** When the links were as before again; null while they are not. */
   healedAtMs: z.number().nullable().optional(),
   forMs: faultForMs,
@@ -82,6 +88,9 @@ export const faultEvidenceSchema = z.strictObject({
       damaged: z.strictObject({ path: z.string(), offset: z.int(), before: z.int(), after: z.int() }).optional(),
       /** The reason that the kubelet gives for the end of its container; there where it was killed for memory. */
       ended: z.string().optional(),
+      /** The exit code of that container, and the OOM kills that the kernel counted for the pod; only cgroup v2 counts them. */
+      exitCode: z.int().optional(),
+      oomKills: z.int().optional(),
       /** Restarts of its containers before the fault; there where it was slowed or killed for memory. */
       restarts: z.int().optional(),
       /**
@@ -110,10 +119,11 @@ export function startOfFault({ actedAtMs, members }: Pick<FaultEvidence, "actedA
 }
 
 /** When all that a fault did was undone: links as before, members back. Null when that was not seen. */
-export function endOfFault({ healedAtMs, links, members, answers }: FaultEvidence): number | null {
+export function endOfFault(fault: FaultEvidence): number | null {
+  const { healedAtMs, members, answers } = fault;
   const ends =
     answers?.map(({ atMs }) => atMs) ??
-    (links === undefined ? members.map(({ readyAtMs }) => readyAtMs) : [healedAtMs ?? null]);
+    (isOnLinks(fault) ? [healedAtMs ?? null] : members.map(({ readyAtMs }) => readyAtMs));
   const seen = ends.flatMap((atMs) => atMs ?? []);
   return seen.length === 0 || seen.length < ends.length ? null : Math.max(...seen);
 }

@@ -1,6 +1,7 @@
 import { occurrences, type Repeat } from "./fault-times.ts";
 import { countOfShare, countOfTarget, type FaultKind, faultTraits, type WrittenTarget } from "./faults.ts";
 import { type Finding, found, orMore } from "./fixes.ts";
+import { isPlace } from "./places.ts";
 
 interface Fault {
   readonly kind: FaultKind;
@@ -47,6 +48,11 @@ export function lateStartProblems(written: readonly (Fault | LinkFault)[], membe
     late += countOf(fault, members);
     return found(
       "role" in fault.target && { path: target, rule: "a member that has not started has no role.", fix },
+      isPlace(fault.target) && {
+        path: target,
+        rule: "a member that has not started has no node, and no zone unless placement.zones declares one.",
+        fix,
+      },
       late >= members && { path: target, rule: "at least one member must run from the beginning.", fix },
       fault.repeat !== undefined && { path: repeat, rule: "a member starts only once.", fix: { [repeat]: null } },
     );

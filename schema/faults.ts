@@ -3,16 +3,18 @@ import type { FaultDefinition, FaultNeed, FaultTraits, MemberFaultDefinition } f
 import { timing, withTime } from "./fault-times.ts";
 import { linkFaultSchemas, linkFaults } from "./link-faults.ts";
 import { memberFaults } from "./member-faults.ts";
+import { mostPods } from "./member-pods.ts";
+import { type Place, placeSchemas } from "./places.ts";
 import { type Validators, validatorTargets } from "./validators.ts";
 
 const count = z
   .int()
   .min(1)
-  .max(64)
+  .max(mostPods)
   .default(1)
   .meta({ description: "Number of members with this role, chosen by the experiment's seed.", unit: "members" });
 
-/** The members that a fault targets: by role, by ordinal or as a share of all members. */
+/** The members that a fault targets: by role, by ordinal, as a share of all members, or by node or zone. */
 export const targetSchema = (roles: readonly [string, ...string[]], validators?: Validators) =>
   z.union(
     [
@@ -24,7 +26,7 @@ export const targetSchema = (roles: readonly [string, ...string[]], validators?:
         ordinals: z
           .array(z.int().min(0).max(9_999))
           .min(1)
-          .max(64)
+          .max(mostPods)
           .meta({ description: "Members by the ordinals of their pods.", examples: [[0]] }),
       }),
       z.strictObject({
@@ -42,20 +44,24 @@ export const targetSchema = (roles: readonly [string, ...string[]], validators?:
         .meta({ description: "The ordinal of one member. Use `ordinals` instead.", deprecated: true })
         .transform(({ ordinal }) => ({ ordinals: [ordinal] })),
       ...validatorTargets(validators, 1),
+      ...placeSchemas,
     ],
-    { error: `a target is {role: ${roles.join(" | ")}, count: 1}, {ordinals: [0]} or {share: 1}` },
+    {
+      error: `a target is {role: ${roles.join(" | ")}, count: 1}, {ordinals: [0]}, {share: 1}, {node: {of: 0}} or {zone: a}`,
+    },
   );
 
 /** A target in the run specification. */
 export type PlannedTarget =
   | { readonly ordinals: readonly number[] }
-  | { readonly role: string; readonly count: number };
+  | { readonly role: string; readonly count: number }
+  | Place;
 /** A target in the experiment file. */
 export type WrittenTarget = PlannedTarget | { readonly share: number };
 
-/** Number of members in a target. */
+/** Number of members in a target. A node or zone has at least one. */
 export const countOfTarget = (target: PlannedTarget): number =>
-  "ordinals" in target ? new Set(target.ordinals).size : target.count;
+  "ordinals" in target ? new Set(target.ordinals).size : "count" in target ? target.count : 1;
 
 /** Number of members in a share; at least one. */
 export const countOfShare = (share: number, members: number): number => Math.max(1, Math.round(share * members));

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { type FaultDefinition, faultDuration, type ValuesOf } from "./fault-definition.ts";
 import { timing } from "./fault-times.ts";
 import { type LinkShape, linkPatterns, plainLink } from "./links.ts";
+import { placeSchemas } from "./places.ts";
 import { bitRateSchema, durationSchema } from "./units.ts";
 import { twinLinks, type Validators, validatorTargets } from "./validators.ts";
 
@@ -30,6 +31,7 @@ const endSchema = (roles: Roles, validators?: Validators) =>
     }),
     z.literal("others").meta({ description: "All members that are not at the other end." }),
     ...validatorTargets(validators),
+    ...placeSchemas,
   ]);
 
 /** The links that a fault affects, as written. */
@@ -51,7 +53,7 @@ const linksSchema = (roles: Roles, validators?: Validators) => {
         ...twinLinks(validators),
       ],
       {
-        error: `links are ${linkPatterns.join(", ")}, {isolate: …}, {between: […, …]} or {from: …, to: …}, where an end is {role: ${roles.join(" | ")}}, {ordinals: [0, 2]}, {share: 0.3} or others`,
+        error: `links are ${linkPatterns.join(", ")}, {isolate: …}, {between: […, …]} or {from: …, to: …}, where an end is {role: ${roles.join(" | ")}}, {ordinals: [0, 2]}, {share: 0.3}, {node: {of: 0}}, {zone: a} or others`,
       },
     )
     .prefault("all")

@@ -1,5 +1,6 @@
 import { type Finding, upTo } from "./fixes.ts";
 import type { LinkChoice, LinkEnd } from "./links.ts";
+import { isPlace } from "./places.ts";
 
 interface Network {
   readonly members: number;
@@ -42,7 +43,7 @@ export function linkProblems(links: LinkChoice, network: Network, path: string):
 
 /** Most members that an end can stand for. */
 function namedBy(end: LinkEnd, { members, holders }: Network): number {
-  if (end === "others") return 0;
+  if (end === "others" || isPlace(end)) return 0;
   if ("ordinals" in end) return new Set(end.ordinals).size;
   return "share" in end ? Math.round(end.share * members) : (end.count ?? holders[end.role] ?? 0);
 }
@@ -53,7 +54,7 @@ export function memberProblems(
   { members, holders }: Network,
   path: string,
 ): Finding[] {
-  if ("share" in chosen) return [];
+  if ("share" in chosen || isPlace(chosen)) return [];
   if ("ordinals" in chosen) {
     const missing = chosen.ordinals.filter((ordinal) => ordinal >= members);
     const rule = `there is no member ${missing.join(", ")} among ${members}, which are 0 to ${members - 1}.`;

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { ordinalsSchema, placeSchemas } from "./places.ts";
 
 /**
  * Changes to packets on a link, in one direction, on top of what the cluster's own network does to them. A link goes
@@ -59,10 +60,11 @@ export function combined(shapes: readonly LinkShape[]): LinkShape {
 export const linkAspects = ["cut", "delay", "jitter", "loss", "duplicates", "reordering", "bandwidth"] as const;
 export type LinkAspect = (typeof linkAspects)[number];
 
-/** Members at one end of links: those of a role, by ordinal, a share of all drawn by the seed, or all that are not at the other end. */
+/** Members at one end of links: those of a role, by ordinal, in a node or zone, a share of all drawn by the seed, or all that are not at the other end. */
 const linkEnd = z.union([
   z.strictObject({ role: z.string(), count: z.int().min(1).optional() }),
-  z.strictObject({ ordinals: z.array(z.int().min(0)).min(1) }),
+  ordinalsSchema,
+  ...placeSchemas,
   z.strictObject({ share: z.number().positive().max(1) }),
   z.literal("others"),
 ]);
@@ -83,6 +85,15 @@ export type LinkChoice = z.output<typeof linkChoiceSchema>;
 /** One link by the pods at its ends. */
 export const linkSchema = z.strictObject({ from: z.string(), to: z.string() });
 export type Link = z.output<typeof linkSchema>;
+
+/** The links from each pod of one group to each other pod of another group, without the exceptions. The groups may overlap. */
+export const linkGroupsSchema = z.strictObject({
+  from: z.array(z.string()),
+  to: z.array(z.string()),
+  bothWays: z.boolean(),
+  except: z.array(linkSchema).optional(),
+});
+export type LinkGroups = z.output<typeof linkGroupsSchema>;
 
 const percentiles = z.strictObject({ p5: z.number(), p50: z.number(), p95: z.number() });
 

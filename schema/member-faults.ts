@@ -19,6 +19,7 @@ const kill = define({
   fields: downtime,
   ...{ ...restarts, done: "killed" },
   canLoseData: true,
+  needs: ["pod-exec"],
   search: { rank: 0 },
 });
 
@@ -35,6 +36,7 @@ const pause = define({
   },
   ...{ done: "paused", state: "silent", back: "answers again", isAway: true, endsWithPod: true },
   canLoseData: true,
+  needs: ["pod-exec"],
   search: { rank: 0 },
   problems: ({ for: ms }, path) => {
     const rule = `a pause of ${ms} ms cannot be distinguished from a slow response, so it cannot be verified.`;
@@ -55,6 +57,7 @@ const slow = define({
   stored: { cpu: z.number().positive() },
   ...{ done: "slowed down", state: "slow", back: "CPU limit restored", endsWithPod: true },
   canLoseData: false,
+  needs: ["pod-resize"],
   search: { rank: 1 },
   problems: ({ cpu }, place, { cpuLimit }) => {
     const path = `${place}.cpu`;
@@ -81,7 +84,7 @@ const wipe = define({
   fields: downtime,
   ...{ ...restarts, done: "wiped", erases: "volumes" },
   canLoseData: true,
-  needs: ["volumes", "volume-deletion"],
+  needs: ["volumes", "volume-deletion", "pod-exec"],
   search: { rank: 0 },
 });
 
@@ -187,7 +190,7 @@ const start = define({
   fields: {},
   ...{ done: "started", state: "down", back: "ready", isAway: true, isReplaced: true, startsLate: true },
   canLoseData: false, // The members are empty before the first write.
-  needs: ["volume-deletion"],
+  needs: ["volume-deletion", "pod-exec"],
   search: { rank: 1, isOptIn: true },
 });
 
@@ -221,7 +224,7 @@ const corrupt = define({
   ...{ ...restarts, done: "restarted with a damaged file", damagesFiles: true },
   label: ({ corrupt: planned }) => planned && (planned.damage === "flip" ? "flipped bit" : "truncated file"),
   canLoseData: true,
-  needs: ["volumes"],
+  needs: ["volumes", "pod-exec"],
   search: { rank: 1, isOptIn: true }, // A member may rightly refuse to start afterwards.
 });
 

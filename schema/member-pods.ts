@@ -5,6 +5,9 @@ export const networkComponent = "network";
 /** Selects these pods and their volume claims. */
 export const networkSelector = `app.kubernetes.io/component=${networkComponent}`;
 
+/** The largest number of members of a custom, dht or mesh network. */
+export const mostPods = 1_000;
+
 /** Labels of StatefulSets whose members a run has given another version than the stack's, until the next deployment. */
 export const upgradedLabels = { "app.kubernetes.io/managed-by": "conductor" };
 
@@ -34,6 +37,8 @@ export const podRecordSchema = z.strictObject({
   /** When it was to end or was gone, and why if Kubernetes says so; null while it was there. */
   goneAtMs: z.number().nullable(),
   goneBecause: z.string().nullable(),
+  /** The scheduler's reason for finding no node, and when it found one after all. Absent if the pod never had to wait. */
+  unschedulable: z.strictObject({ reason: z.string(), untilMs: z.number().nullable() }).optional(),
   /** Ends of its containers while the pod stayed; Kubernetes starts them again. */
   ends: z.array(
     z.strictObject({

@@ -14,7 +14,7 @@ const clientSchema = z.object({
 });
 
 /** Refuses requests that could not be sent or answered. */
-export function requestProblems({ network, actions, faults }: Experiment, system: AnySystem): Finding[] {
+export function requestProblems({ network, workload, actions, faults }: Experiment, system: AnySystem): Finding[] {
   const members = system.members(network);
   const { ports, connector } = clientSchema.parse(system.client?.(network) ?? {});
   const isAll = (target: WrittenTarget) =>
@@ -52,7 +52,15 @@ export function requestProblems({ network, actions, faults }: Experiment, system
         outage !== undefined && {
           path: `actions[${index}].at`,
           rule: `a member that receives the request is down at that time because of faults[${outage.position}].`,
-          fix: [{ [`actions[${index}].at`]: orMore(`${outage.untilMs}ms`) }, "send it to other members"],
+          fix: [
+            {
+              [`actions[${index}].at`]: orMore(`${outage.untilMs}ms`),
+              ...(outage.untilMs >= workload.phases.measure && {
+                "workload.phases.measure": orMore(`${outage.untilMs + 5_000}ms`),
+              }),
+            },
+            "send it to other members",
+          ],
         },
       ),
     ];

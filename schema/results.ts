@@ -2,6 +2,7 @@ import { z } from "zod";
 import { failureGroupSchema } from "./failures.ts";
 import { networkEvidenceSchema } from "./links.ts";
 import { watchedPodsSchema } from "./member-pods.ts";
+import { nodeIncidentSchema } from "./node-incidents.ts";
 import { faultEvidenceSchema, phaseNames } from "./run.ts";
 
 /**
@@ -247,6 +248,8 @@ export const workerResultSchema = z.strictObject({
       members: z
         .array(z.strictObject({ ordinal: z.int().min(0), keys: z.int().min(0), lacks: z.int().min(0) }))
         .optional(),
+      /** The number of members that each key was read from; absent if it was read from all. */
+      membersPerKey: z.int().min(1).optional(),
       /** Keys whose last acknowledged write the system set aside by its own rules for conflicts; absent for none. */
       overruled: z.int().min(0).optional(),
       examples: z.array(lostWriteSchema),
@@ -294,6 +297,8 @@ export const conductorResultSchema = z.strictObject({
   members: watchedPodsSchema.optional(),
   /** There where lines of members were kept, with the reason why some may be missing, if any. */
   logs: z.strictObject({ problem: z.string().optional() }).optional(),
+  /** The reason why the load was ended during the warm-up; absent for a run that went on. */
+  endedInWarmUp: z.string().optional(),
 });
 export type ConductorResult = z.output<typeof conductorResultSchema>;
 
@@ -310,8 +315,12 @@ export const environmentSchema = z.strictObject({
       kernel: z.string(),
       os: z.string(),
       runtime: z.string(),
+      /** The node's zone label, if it has one. */
+      zone: z.string().optional(),
     }),
   ),
+  /** Failures of nodes that had pods of the experiment during the run; absent if there were none. */
+  nodeIncidents: z.array(nodeIncidentSchema).optional(),
   images: z.array(z.strictObject({ name: z.string(), image: z.string(), digest: z.string().nullable() })),
   versions: z.record(z.string(), z.string()),
   /** Runs of earlier versions may say "orrery", for a plugin that stood in for Pulumi's own. */

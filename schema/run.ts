@@ -25,6 +25,8 @@ export const endpointSchema = z.strictObject({
   twin: z.int().min(0).optional(),
   /** The voting weight in a network with twins; 0 for the additional pods. */
   weight: z.number().min(0).optional(),
+  /** Its zone in `placement.zones`; only the stack's output has it. */
+  zone: z.string().optional(),
   /** Further public facts of the member: URLs of other interfaces, its public identity. */
   attributes: z.record(z.string(), z.string()).optional(),
 });
@@ -259,7 +261,8 @@ export type PhaseName = (typeof phaseNames)[number];
  * - `PUT  workers/<i>/files/<name>`: raw body, header `x-orrery-sha256`; 201 once it is on the volume and matches.
  * - `POST workers/<i>/done`: 204; every file of this worker is delivered.
  * - `POST stop`: 204; ends the run and its faults, for runs that nobody waits for any more.
- * - `GET  status`: {@link runStatusSchema}.
+ * - `POST end` {@link endRequestSchema}: 204; ends the load of a run that is already invalid, and keeps its results.
+ * - `GET  status`: {@link runStatusSchema}. With `?brief`, faults have `linkGroups` but no `links`.
  * - `GET  files`: {@link fileListSchema}; `GET files/<path>`: raw.
  */
 export const joinRequestSchema = z.strictObject({ pod: z.string(), node: z.string() });
@@ -267,6 +270,7 @@ export const joinReplySchema = z.strictObject({
   /** Shared start instant of the warm-up, ms since 1970 on the conductor's clock. */
   startAtMs: z.number(),
 });
+export const endRequestSchema = z.strictObject({ reason: z.string().min(1) });
 export const timeReplySchema = z.strictObject({ receivedAtMs: z.number(), sentAtMs: z.number() });
 
 export const progressSchema = z.strictObject({
@@ -305,6 +309,8 @@ export const runStatusSchema = z.strictObject({
   faults: z.array(faultEvidenceSchema),
   /** The reason why the run cannot end well any more, e.g. a full volume; absent while it can. */
   problem: z.string().optional(),
+  /** Evictions, pods without a node and other events that the user should see at once; absent if there are none. */
+  notices: z.array(z.string()).optional(),
 });
 export type RunStatus = z.output<typeof runStatusSchema>;
 

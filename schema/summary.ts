@@ -192,6 +192,8 @@ export const summarySchema = z.strictObject({
       shown_loss: z.number().optional(),
       /** Members that were asked: keys they told of, and keys whose last write they lacked. */
       members: z.array(z.strictObject({ ordinal: z.int(), keys: z.int(), lacks: z.int() })).optional(),
+      /** The number of members that each key was read from; absent if it was read from all. */
+      members_per_key: z.int().optional(),
       /** Some of the lost and missing writes. */
       examples: z.array(lostWriteSchema).optional(),
     })

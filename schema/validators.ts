@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { Edit } from "./errors.ts";
 import { type Finding, Sample } from "./fixes.ts";
 import type { LinkEnd } from "./links.ts";
+import { mostPods } from "./member-pods.ts";
 
 /** The voting weight of each member, and the members that have a twin. Twin `n` is the pod with the ordinal `weights.length + n`. */
 export interface Validators {
@@ -12,14 +13,19 @@ export interface Validators {
 export const weightsSchema = z
   .array(z.int().min(0).max(1_000_000_000))
   .min(1)
-  .max(100)
+  .max(mostPods)
   .meta({
     description: "Voting weight of each member, which `setup` receives as ORRERY_WEIGHTS. Default: 1 for each member.",
     examples: [[7, 2, 2]],
   });
 
 export const twinsOfSchema = z
-  .array(z.int().min(0).max(99))
+  .array(
+    z
+      .int()
+      .min(0)
+      .max(mostPods - 1),
+  )
   .min(1)
   .max(64)
   .meta({ description: "Ordinals of the members that run twice. Twins get the next free ordinals.", examples: [[0]] });
@@ -121,7 +127,7 @@ export function validatorTargets(validators: Validators | undefined, usualCount?
       count: z
         .int()
         .min(1)
-        .max(64)
+        .max(mostPods)
         .optional()
         .meta({ description: "Number of members with this role.", unit: "members" }),
     })

@@ -1,11 +1,52 @@
-import { ApiException, CoreV1Api, KubeConfig, type RequestContext, VersionApi } from "@kubernetes/client-node";
+import { setTimeout as delay } from "node:timers/promises";
+import {
+  type ApiConstructor,
+  ApiException,
+  type ApiType,
+  CoreV1Api,
+  KubeConfig,
+  type RequestContext,
+  VersionApi,
+} from "@kubernetes/client-node";
 import type { TargetConnection } from "../components/cluster-target.ts";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { isKubeconfigText } from "./kubeconfig.ts";
 import { isStoppedCluster } from "./stopped-cluster.ts";
 
-/** A kubeconfig that sends no request to the address of a local cluster that does not run. */
+/** A request that API Priority and Fairness rejects is repeated for this long. */
+const throttledLimitMs = 60_000;
+
+/**
+ * Repeats a request that the API server rejected without acting on it: after HTTP 429, and once after HTTP 401, because a token may
+ * expire on its way. The kubeconfig's credential plugin then issues a new one.
+ */
+async function repeatRejected<Result>(request: () => Result): Promise<Result> {
+  const endMs = performance.now() + throttledLimitMs;
+  for (let hasRenewed = false; ; ) {
+    try {
+      return await request();
+    } catch (error) {
+      if (!(error instanceof ApiException)) throw error;
+      const pauseMs = error.code === 429 ? 1000 * (Number(error.headers["retry-after"]) || 1) : 0;
+      if (error.code === 401 ? hasRenewed : pauseMs === 0 || performance.now() + pauseMs > endMs) throw error;
+      hasRenewed ||= error.code === 401;
+      await delay(pauseMs);
+    }
+  }
+}
+
+/** A kubeconfig whose clients repeat rejected requests, and send none to the address of a local cluster that does not run. */
 class GuardedConfig extends KubeConfig {
+  override makeApiClient<Api extends ApiType>(type: ApiConstructor<Api>): Api {
+    return new Proxy(super.makeApiClient(type), {
+      get(client, name) {
+        const method: unknown = Reflect.get(client, name);
+        if (typeof method !== "function") return method;
+        return (...args: unknown[]) => repeatRejected(() => method.apply(client, args));
+      },
+    });
+  }
+
   override async applySecurityAuthentication(context: RequestContext): Promise<void> {
     this.#requireCluster();
     await super.applySecurityAuthentication(context);

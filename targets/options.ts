@@ -18,6 +18,10 @@ export const clusterOptions = {
     .literal("chaos-mesh", { error: 'is not "chaos-mesh"' })
     .optional()
     .describe("chaos-mesh shapes links with Chaos Mesh; defaults to Orrery's fault agents"),
+  autoscaling: z
+    .enum(["true", "false"], { error: "is not true or false" })
+    .optional()
+    .describe("true if the cluster adds nodes on demand; a lack of capacity is then only a warning"),
 };
 
 /** Traits of a cluster that its options name. */
@@ -25,7 +29,7 @@ export function traitsIn({
   ingressClass,
   storageClass,
   networkFaults,
-}: TargetSettings["options"]): Pick<ClusterTarget, keyof typeof clusterOptions> {
+}: TargetSettings["options"]): Pick<ClusterTarget, Exclude<keyof typeof clusterOptions, "autoscaling">> {
   return {
     ...(ingressClass === undefined ? {} : { ingressClass }),
     ...(storageClass === undefined ? {} : { storageClass }),

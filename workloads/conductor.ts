@@ -22,6 +22,8 @@ const environmentSchema = z.object({
     .string()
     .transform((text) => resizableSchema.parse(JSON.parse(text)))
     .optional(),
+  /** Default: all addresses. */
+  ORRERY_HTTP_HOST: z.string().min(1).optional(),
   ORRERY_HTTP_PORT: z.coerce.number().int().min(0).max(65_535).default(8070),
   /** Outside a cluster only: an API server without TLS, and a file with its token. */
   ORRERY_KUBERNETES_URL: z.url({ protocol: /^http$/ }).optional(),
@@ -51,9 +53,11 @@ async function main(): Promise<void> {
     now,
   });
   await runs.resume();
+  const hostname = environment.ORRERY_HTTP_HOST;
   const app = createServer({ runs, members, runKey, kubernetes, now, joinPollMs: 20_000 });
-  const server = serve({ fetch: app.fetch, port: environment.ORRERY_HTTP_PORT }, ({ port }) =>
-    log("info", "the conductor is listening", { port, namespace }),
+  const server = serve(
+    { fetch: app.fetch, port: environment.ORRERY_HTTP_PORT, ...(hostname && { hostname }) },
+    ({ port }) => log("info", "the conductor is listening", { port, namespace }),
   );
   // Everything that matters is on the volume at any moment, so there is nothing to finish.
   for (const signal of ["SIGTERM", "SIGINT"] as const) {

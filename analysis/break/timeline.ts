@@ -1,3 +1,4 @@
+import { isOnLinks } from "../../schema/link-set.ts";
 import type { Summary } from "../../schema/summary.ts";
 import { membersHit } from "../metrics/links.ts";
 import { timeTicks } from "../report/chart.ts";
@@ -40,8 +41,8 @@ export function timeline(summary: Summary, id: string): Html {
     const told = hits.map(({ kind, fromMs }) => `${kind} at ${formatMs(fromMs - measureFromMs)}`);
     return { name: pod, hint: `${pod}: ${told.join(", ") || "not hit"}`, bars };
   });
-  const onLinks = faults.flatMap(({ links, actedAtMs, healedAtMs, kind }): Lane[] =>
-    links === undefined || actedAtMs === null
+  const onLinks = faults.flatMap(({ actedAtMs, healedAtMs, kind, ...fault }): Lane[] =>
+    !isOnLinks(fault) || actedAtMs === null
       ? []
       : [
           {

@@ -1,5 +1,8 @@
+import { nameSome } from "../../schema/errors.ts";
 import { isBlockEvent } from "../../schema/fault-times.ts";
 import { countOfTarget, faultTraits } from "../../schema/faults.ts";
+import { linksOf } from "../../schema/link-set.ts";
+import { isPlace } from "../../schema/places.ts";
 import type {
   FaultEvidence,
   PlannedFault,
@@ -8,7 +11,7 @@ import type {
   PlannedUpgrade,
 } from "../../schema/run.ts";
 import type { Protocol } from "../measured-run.ts";
-import { faultName, formatMs, plural } from "../report/format.ts";
+import { faultName, formatMs, meantText, plural } from "../report/format.ts";
 import type { Check, Findings } from "./check.ts";
 import { reasons } from "./reasons.ts";
 import { thresholds } from "./thresholds.ts";
@@ -50,14 +53,18 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protoco
   } else if ("program" in planned) {
     checkVersions(planned, evidence, run, found);
   } else if ("request" in planned) {
-    const [wanted, ok] = [countOfTarget(planned.target), evidence.answers?.filter((one) => one.ok).length ?? 0];
+    const [wanted, ok] = [
+      countOfTarget(targetOf(planned, evidence)),
+      evidence.answers?.filter((one) => one.ok).length ?? 0,
+    ];
     if (ok !== wanted) found.failure(`${name} targeted ${plural(wanted, "pod")}, but succeeded at ${ok}.`, fixes.look);
   } else if ("target" in planned) {
     checkTarget(planned, evidence, found);
     if (planned.forMs === undefined || faultTraits[planned.kind].isReplaced) checkRestart(planned, evidence, found);
     else checkDuration(planned, evidence, found);
   }
-  if (isBlockEvent(planned.when)) checkHeight(evidence, run, found);
+  if (isBlockEvent(planned.when)) checkHeight(evidence, found);
+  if (isUnforeseen(planned)) checkCollisions(evidence, run, found);
   const delayMs = actedAtMs - evidence.plannedAtMs;
   if (actedAtMs >= measureFromMs + measureMs || actedAtMs < startAtMs) {
     found.failure(`${name} acted outside the measure phase, so its effect was not measured.`, fixes.look);
@@ -66,15 +73,27 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protoco
   }
 }
 
-/** Checks that a fault started within one block of its height, and did not collide with another: no plan could rule that out. */
-function checkHeight(fault: FaultEvidence, { conductor }: Protocol, found: Findings): void {
+/** The members of a node or zone are known only once the fault has acted. */
+const targetOf = ({ target }: Pick<PlannedMemberFault, "target">, evidence: FaultEvidence) =>
+  isPlace(target) ? (evidence.target ?? target) : target;
+
+/** True if the plan does not determine when a fault starts or whom it hits, so that validation could not rule out a collision. */
+const isUnforeseen = (fault: PlannedFault): boolean =>
+  isBlockEvent(fault.when) || ("target" in fault && isPlace(fault.target));
+
+/** Checks that a fault started within one block of its height. */
+function checkHeight(fault: FaultEvidence, found: Findings): void {
   const name = faultName(fault);
   const { wanted = 0, seen = null } = fault.height ?? {};
   if (seen === null || seen < wanted) found.failure(`${name} has no evidence that its height was reached.`, fixes.look);
   else if (seen > wanted + 1) found.warning(`${name} acted at height ${seen} instead of ${wanted}.`, fixes.heightLate);
+}
+
+function checkCollisions(fault: FaultEvidence, { spec, conductor }: Protocol, found: Findings): void {
+  const name = faultName(fault);
+  const later = spec.faults.filter((other) => isUnforeseen(other) && other.index > fault.index); // they report the collision
   for (const other of conductor.faults) {
-    // Two faults that both start at blocks are reported once.
-    if (other.index === fault.index || (other.height !== undefined && other.index > fault.index)) continue;
+    if (other.index === fault.index || later.some(({ index }) => index === other.index)) continue;
     const pod = fault.members.find(({ pod }) => lastsUntil(fault, other, pod) && lastsUntil(other, fault, pod))?.pod;
     if (pod !== undefined)
       found.failure(`${name} and ${faultName(other)} hit ${pod} at the same time.`, fixes.collided);
@@ -89,10 +108,10 @@ const lastsUntil = (one: FaultEvidence, { actedAtMs }: FaultEvidence, pod: strin
 
 /** Checks that the fault affected links and ended on time. The `links` check verifies the effect on packets. */
 function checkLinks(planned: PlannedLinkFault, evidence: FaultEvidence, found: Findings): void {
-  const { links = [], actedAtMs, healedAtMs } = evidence;
+  const { actedAtMs, healedAtMs } = evidence;
   const name = faultName(planned);
   const lastedMs = (healedAtMs ?? 0) - (actedAtMs ?? 0);
-  if (links.length === 0) {
+  if (!linksOf(evidence)?.size) {
     found.failure(`${name}: no link between two members matched the fault.`, fixes.noLinks);
   } else if (lastedMs - planned.forMs > thresholds.pauseOverrunMs) {
     const text = `${name} lasted ${formatMs(lastedMs)} instead of ${formatMs(planned.forMs)}.`;
@@ -121,18 +140,18 @@ function checkVersions(
 }
 
 /** Checks the number, role and ordinals of the affected members. */
-function checkTarget(planned: PlannedMemberFault, { members }: FaultEvidence, found: Findings): void {
+function checkTarget(planned: PlannedMemberFault, evidence: FaultEvidence, found: Findings): void {
   const name = faultName(planned);
-  const { target, kind } = planned;
+  const [target, { kind }, { members }] = [targetOf(planned, evidence), planned, evidence];
   const wanted = countOfTarget(target);
   const hit = members.filter((member) => member.goneAtMs !== null);
   if (hit.length !== wanted) {
     const text = `${name} targeted ${plural(wanted, "pod")}, but ${hit.length} were observed to be ${faultTraits[kind].state}.`;
     found.failure(text, fixes.look);
   }
-  const meant = "ordinals" in target ? `ordinal ${target.ordinals.join(", ")}` : `a ${target.role}`;
+  const meant = "role" in target ? `a ${target.role}` : meantText({ target });
   for (const { pod, role, ordinal } of members) {
-    const isMeant = "ordinals" in target ? target.ordinals.includes(ordinal) : role === target.role;
+    const isMeant = "ordinals" in target ? target.ordinals.includes(ordinal) : "role" in target && role === target.role;
     if (!isMeant) found.failure(`${name} hit ${pod}, a ${role}, but the target was ${meant}.`, fixes.look);
   }
 }
@@ -141,7 +160,7 @@ function checkTarget(planned: PlannedMemberFault, { members }: FaultEvidence, fo
 function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, found: Findings): void {
   const name = faultName(planned);
   const { forMs } = planned;
-  for (const { pod, uid, replacementUid, goneAtMs, readyAtMs, down } of members) {
+  for (const { pod, uid, replacementUid, down } of members) {
     if (forMs !== undefined) {
       const downMs = down?.fromMs == null || down.untilMs === null ? 0 : down.untilMs - down.fromMs;
       const text = `${name}: ${pod} was kept down for ${formatMs(downMs)} instead of ${formatMs(forMs)}.`;
@@ -149,9 +168,13 @@ function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, f
       else if (downMs - forMs > thresholds.downtimeOverrunMs) found.warning(text, fixes.overran);
     }
     if (replacementUid === uid) found.failure(`${name}: ${pod} was not replaced.`, fixes.look);
-    if (goneAtMs !== null && readyAtMs === null) {
-      found.warning(`${name}: ${pod} was not ready again before the run ended.`, fixes.measureLonger);
-    }
+  }
+  const unready = members.flatMap(({ pod, goneAtMs, readyAtMs }) =>
+    goneAtMs !== null && readyAtMs === null ? pod : [],
+  );
+  if (unready.length > 0) {
+    const text = `${name}: ${nameSome(unready)} ${unready.length === 1 ? "was" : "were"} not ready again before the run ended.`;
+    found.warning(text, fixes.measureLonger);
   }
 }
 

@@ -1,3 +1,4 @@
+import { linksOf } from "../../schema/link-set.ts";
 import type { LinkAspect, NetworkEvidence } from "../../schema/links.ts";
 import type { FaultEvidence } from "../../schema/run.ts";
 import type { Protocol } from "../measured-run.ts";
@@ -28,8 +29,10 @@ export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   const comparisons = periods.flatMap(compareLinks);
   const measureFromMs = (startAtMs ?? 0) + spec.phases.warmupMs;
   for (const period of periods) checkCounted(period, measureFromMs, found);
-  const changes: NamedChange[] = faults.flatMap(({ index, kind, applied, shape, links }) =>
-    applied && shape !== undefined ? { name: faultName({ index, kind }), fault: index, shapes: [shape], links } : [],
+  const changes: NamedChange[] = faults.flatMap(({ applied, shape, ...fault }) =>
+    applied && shape !== undefined
+      ? { name: faultName(fault), fault: fault.index, shapes: [shape], links: linksOf(fault) }
+      : [],
   );
   if (profile !== undefined) {
     changes.push({ name: `the profile ${profile.name}`, ...profileChange(profile) });
@@ -42,17 +45,20 @@ export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   checkOthers(periods, measureFromMs, found);
   if (profile !== undefined) checkProfile(network, profile.name, measureFromMs, found);
   checkAgents(network, faults, found);
-  return `${network.changedBy === undefined ? "" : `${network.changedBy} changed the links. `}${summaryOf(periods, comparisons)}`;
+  return `${network.changedBy === undefined ? "" : `${network.changedBy} changed the links. `}${summaryOf(periods, comparisons, spec.endpoints.length)}`;
 };
 
-function summaryOf(periods: readonly LinkPeriod[], comparisons: readonly Comparison[]): string {
+function summaryOf(periods: readonly LinkPeriod[], comparisons: readonly Comparison[], members: number): string {
   const readings = periods.flatMap((period) => period.readings);
   const probes = readings.reduce((sum, { link }) => sum + link.sent, 0);
   const links = new Set(readings.map(({ link }) => linkKey(link))).size;
   const farthest = comparisons
     .filter(({ aspect }) => aspect === "delay")
     .flatMap(({ asked, readings: judged }) => judged.map(({ addedMs }) => Math.abs((addedMs ?? asked) - asked)));
-  return `${formatCount(probes)} probes over ${plural(links, "link")} matched the configuration, with delays within ${formatMs(Math.max(0, ...farthest))} at the median.`;
+  const receivers = new Set(readings.map(({ link }) => link.to)).size;
+  const all = members * (members - 1);
+  const sample = links < all ? ` (a sample of ${formatCount(all)}, ending at ${receivers} of ${members} members)` : "";
+  return `${formatCount(probes)} probes over ${plural(links, "link")}${sample} matched the configuration, with delays within ${formatMs(Math.max(0, ...farthest))} at the median.`;
 }
 
 /** Reports pods whose probe counts are incomplete. Their links are not judged, so a fault on these links is not proved. */
@@ -152,7 +158,7 @@ function checkReplacements(
   const [fromAtMs, toAtMs] = [concerned[0]?.fromAtMs ?? 0, concerned.at(-1)?.toAtMs ?? 0];
   if (concerned.some(({ pods }) => pods === undefined)) return; // older results do not tell which pod was measured
   for (const { pod, replacementUid, readyAtMs } of faults.flatMap(({ members }) => members)) {
-    const isConcerned = links === undefined || links.some(({ from, to }) => from === pod || to === pod);
+    const isConcerned = links === undefined || links.countFrom(pod) + links.countTo(pod) > 0;
     if (!isConcerned || replacementUid === null || readyAtMs === null) continue;
     const changedAtMs = concerned.find(({ pods }) => pods?.[pod] === replacementUid)?.fromAtMs ?? toAtMs;
     const goneAtMs = watched?.pods.find(({ uid }) => uid === replacementUid)?.goneAtMs ?? toAtMs;

@@ -1,5 +1,4 @@
 import type { Protocol } from "../measured-run.ts";
-import { podChanges } from "../metrics/pod-changes.ts";
 import { formatMs, plural } from "../report/format.ts";
 import type { Check } from "./check.ts";
 import { reasons } from "./reasons.ts";
@@ -25,24 +24,3 @@ export const workersCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   }
   return `${plural(spec.workers, "worker")} joined in time and delivered results.`;
 };
-
-/** Nobody but the experiment took members from the network. */
-export const membersCheck: Check<Protocol> = (run, found) => {
-  const { members, startAtMs } = run.conductor;
-  if (members === undefined || startAtMs === null) return null;
-  const { alone, watch } = reasons.members;
-  const measureAtMs = startAtMs + run.spec.phases.warmupMs;
-  const foreign = podChanges(run).filter(({ by }) => by === "others");
-  for (const [what, [first, ...others]] of Map.groupBy(foreign, (change) => change.what)) {
-    const who = others.length === 0 ? "" : ` and ${plural(others.length, "other pod")}`;
-    found.failure(`pod ${first?.pod}${who}: ${what}, ${timeText((first?.atMs ?? 0) - measureAtMs)}.`, alone);
-  }
-  if (members.problem !== undefined) {
-    found.failure(`the conductor could not watch the pods to the end: ${members.problem}.`, watch);
-  }
-  return `${plural(members.pods.length, "pod")} of the network; none was deleted or replaced from outside the experiment.`;
-};
-
-/** Counted from the start of the measure phase. */
-const timeText = (ms: number): string =>
-  ms < 0 ? `${formatMs(-ms)} before the measure phase` : `${formatMs(ms)} into the measure phase`;

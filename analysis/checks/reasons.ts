@@ -16,6 +16,12 @@ export const reasons = {
   members: {
     title: "Was the network free of outside changes?",
     alone: "Deploy nothing, delete no pods and drain no nodes while the experiment runs; then run again.",
+    node: "Repair the node (`kubectl describe node`) or cordon it, then run again.",
+    schedule:
+      "Uncordon the node, free capacity on it, or tolerate its taint in placement.tolerations. A member with a local volume can only return to the same node.",
+    spread:
+      "Add nodes, or admit more of them with placement.tolerations or network.nodeSelectorTerms; then destroy and deploy the network again.",
+    again: "Run again once the cluster is healthy.",
     watch: "Read the conductor's log (`kubectl logs deployment/conductor`), then run again.",
   },
   faults: {
@@ -27,7 +33,7 @@ export const reasons = {
     heightNotReached:
       "Choose an earlier block, a later `by` or a longer measure phase, or find out why the chain stopped.",
     heightLate: "Use a longer block time, or nodes with more free CPU for the conductor and the API server.",
-    collided: "Leave more blocks between the two faults, or let them hit different members.",
+    collided: "Leave more time or blocks between the two faults, or let them hit different members.",
     overran: "Give the members more CPU, or accept that the fault lasted longer than you asked for.",
     late: "Use nodes with more free CPU for the conductor and the API server.",
     noLinks: "If the fault found no link to act on, name other links, or deploy more members.",

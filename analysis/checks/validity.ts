@@ -15,16 +15,17 @@ import { judgedCheck } from "./judged.ts";
 import { linksCheck } from "./links.ts";
 import { hiddenRestartsCheck, logLinesCheck } from "./logs.ts";
 import { machineCheck } from "./machine.ts";
+import { membersCheck, type RunInCluster } from "./members.ts";
 import { noiseCheck } from "./noise.ts";
 import { ownMetricsCheck } from "./own-metrics.ts";
-import { membersCheck, workersCheck } from "./protocol.ts";
+import { workersCheck } from "./protocol.ts";
 import { reasons } from "./reasons.ts";
 import { warmupCheck } from "./warm-up.ts";
 
 type Checks<Run extends Protocol> = readonly (readonly [name: keyof typeof reasons, check: Check<Run>])[];
 
 /** Asked whenever spec and conductor's record could be read. */
-export const protocolChecks: Checks<Protocol> = [
+export const protocolChecks: Checks<RunInCluster> = [
   ["workers", workersCheck],
   ["members", membersCheck],
   ["faults", faultsCheck],
@@ -50,11 +51,15 @@ export const dataChecks: Checks<WholeRun> = [
 
 /** Asks every question that can be asked of this run. `whole` is null when results are damaged. */
 export function judgeValidity(data: RunData, whole: WholeRun | null): Pick<Summary, "reasons" | "warnings" | "checks"> {
-  const { spec, conductor } = data;
-  const protocol = spec === null || conductor === null ? null : { spec, conductor };
+  const { spec, conductor, experiment, environment } = data;
+  const protocol = spec === null || conductor === null ? null : { spec, conductor, experiment, environment };
+  // The faults and links of a run that ended in the warm-up were never tried, so their absence is not a finding.
+  const isAsked = (name: string): boolean => conductor?.endedInWarmUp === undefined || name === "members";
   const judged = [
     completeness(data),
-    ...protocolChecks.map(([name, check]) => judge({ name, title: reasons[name].title }, check, protocol)),
+    ...protocolChecks.map(([name, check]) =>
+      judge({ name, title: reasons[name].title }, check, isAsked(name) ? protocol : null),
+    ),
     ...dataChecks.map(([name, check]) => judge({ name, title: reasons[name].title }, withDoubts(name, check), whole)),
     ...checkerChecks(whole),
   ];

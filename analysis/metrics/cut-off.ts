@@ -1,5 +1,5 @@
+import { linksOf } from "../../schema/link-set.ts";
 import type { FaultEvidence, RunSpec } from "../../schema/run.ts";
-import { linkKey } from "./links.ts";
 import { Numbers } from "./numbers.ts";
 import { picked, type Rows } from "./rows.ts";
 
@@ -28,15 +28,15 @@ export function cutsOf(
   { endpoints, members = endpoints.length }: Pick<RunSpec, "endpoints" | "members">,
 ): Cut[] {
   const all = endpoints.filter(({ ordinal }) => ordinal < members);
-  return faults.flatMap(({ actedAtMs, healedAtMs, links, shape }) => {
+  return faults.flatMap(({ actedAtMs, healedAtMs, shape, ...fault }) => {
+    const links = linksOf(fault);
     if (actedAtMs === null || links === undefined || shape?.cut !== true) return [];
-    const cut = new Set(links.flatMap(({ from, to }) => [linkKey({ from, to }), linkKey({ from: to, to: from })]));
     const left = new Set(all);
     const groups = all.map((first) => {
       const group = left.delete(first) ? [first] : [];
       for (const { pod: from } of group) {
         for (const other of left)
-          if (!cut.has(linkKey({ from, to: other.pod })) && left.delete(other)) group.push(other);
+          if (!links.has(from, other.pod) && !links.has(other.pod, from) && left.delete(other)) group.push(other);
       }
       return group;
     });

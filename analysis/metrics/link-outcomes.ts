@@ -1,4 +1,5 @@
-import { type Link, type LinkAspect, type LinkProfile, type LinkShape, linkAspects } from "../../schema/links.ts";
+import { type LinkSet, linksOf } from "../../schema/link-set.ts";
+import { type LinkAspect, type LinkProfile, type LinkShape, linkAspects } from "../../schema/links.ts";
 import type { LinkOutcome, Summary } from "../../schema/summary.ts";
 import type { Protocol } from "../measured-run.ts";
 import { aspects, type Comparison, compareLinks } from "./link-aspects.ts";
@@ -11,7 +12,7 @@ export interface LinkChange {
   readonly fault?: number;
   readonly shapes: readonly LinkShape[];
   /** Absent: every link that was not to be left alone. */
-  readonly links?: readonly Link[] | undefined;
+  readonly links?: LinkSet | undefined;
 }
 
 export const profileChange = ({ shapes }: LinkProfile): LinkChange => ({
@@ -20,9 +21,8 @@ export const profileChange = ({ shapes }: LinkProfile): LinkChange => ({
 
 /** Compares what was asked of links with what probes saw of them. An aspect that a cut link hides is left out. */
 export function outcomesOf({ fault, shapes, links }: LinkChange, comparisons: readonly Comparison[]): LinkOutcome[] {
-  const own = links && new Set(links.map(linkKey));
   const isOwn = ({ link }: LinkReading): boolean =>
-    link.shape !== undefined && (own === undefined || own.has(linkKey(link)));
+    link.shape !== undefined && (links === undefined || links.has(link.from, link.to));
   const concerned = comparisons.filter(
     ({ period, readings }) => (fault === undefined || period.faults.includes(fault)) && readings.some(isOwn),
   );
@@ -115,10 +115,9 @@ export function linksSummary({ spec, conductor }: Protocol) {
             },
           }),
     },
-    faults: faults.map(({ index, shape, links }) =>
-      shape === undefined || links === undefined
-        ? undefined
-        : outcomesOf({ fault: index, shapes: [shape], links }, comparisons),
-    ),
+    faults: faults.map(({ index, shape, ...fault }) => {
+      const links = linksOf(fault);
+      return shape && links && outcomesOf({ fault: index, shapes: [shape], links }, comparisons);
+    }),
   };
 }

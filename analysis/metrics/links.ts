@@ -1,4 +1,5 @@
 import { faultTraits } from "../../schema/faults.ts";
+import { linksOf } from "../../schema/link-set.ts";
 import { type Link, type LinkShape, type MeasuredLink, type NetworkEvidence, plainLink } from "../../schema/links.ts";
 import { type FaultEvidence, startOfFault } from "../../schema/run.ts";
 import { median } from "./numbers.ts";
@@ -79,16 +80,13 @@ export interface MemberHit {
 }
 
 /** Members that a fault hit itself, or that it cut off from all others. */
-export function membersHit(
-  { members, links, shape, replicas, healedAtMs = null }: FaultEvidence,
-  pods: readonly string[],
-): MemberHit[] {
+export function membersHit(fault: FaultEvidence, pods: readonly string[]): MemberHit[] {
+  const [links, { members, shape, replicas, healedAtMs = null }] = [linksOf(fault), fault];
   if (replicas !== undefined) return [];
   if (links === undefined) return members.map(({ pod, readyAtMs }) => ({ pod, backAtMs: readyAtMs }));
   if (shape?.cut !== true) return [];
-  const ends = links.flatMap(({ from, to }) => [from, to]);
   return pods
-    .filter((pod) => ends.filter((end) => end === pod).length === 2 * (pods.length - 1))
+    .filter((pod) => links.countFrom(pod) + links.countTo(pod) === 2 * (pods.length - 1))
     .map((pod) => ({ pod, backAtMs: healedAtMs }));
 }
 

@@ -1,9 +1,9 @@
 import { faultTraits } from "../../schema/faults.ts";
 import { type Evaluation, evaluationMs, scrapeTimeoutMs } from "../../schema/observed.ts";
+import { podChanges } from "../../schema/pod-changes.ts";
 import type { Stretch } from "../../schema/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { endOfRun, isBetween } from "./expressions.ts";
-import { podChanges } from "./pod-changes.ts";
 
 type Input = Evaluation["inputs"][number];
 type Member = Input["members"][number];

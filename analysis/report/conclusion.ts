@@ -1,8 +1,9 @@
 import { faultTraits } from "../../schema/faults.ts";
+import { linksOf } from "../../schema/link-set.ts";
 import type { ObjectiveResult, Summary } from "../../schema/summary.ts";
 import { isCountExceeded } from "../objectives.ts";
 import { heightText } from "./fault-text.ts";
-import { formatBounds, formatMetric, formatMs, formatRatio, plural, sentence } from "./format.ts";
+import { formatBounds, formatMetric, formatMs, formatRatio, placesText, plural, sentence } from "./format.ts";
 
 type Fault = Summary["faults"][number];
 
@@ -69,7 +70,8 @@ function afterInvalid({ reasons, faults }: Summary): string[] {
   // A changed member or a failed upgrade usually causes the other reasons.
   const changed = reasons.find(({ check }) => check === "members" || (isStopped && check === "faults"));
   const other = changed ?? reasons.find(({ machine }) => !machine);
-  const busy = reasons.find(({ machine }) => machine);
+  // A failed node or a lost member also explains slow answers, so the machine is not blamed in addition.
+  const busy = changed?.check === "members" ? undefined : reasons.find(({ machine }) => machine);
   const why = other ?? busy;
   return [
     `this run says nothing about the network, because ${why === busy ? "the machine was too busy to measure it" : "it was not measured as planned"}.`,
@@ -93,15 +95,17 @@ function shown(summary: Summary): string {
 
 /** `the leader was killed after 15 s; the network elected a new leader and answered again after 2.1 s` */
 function disturbance(fault: Fault, { started, phases }: Summary): string {
-  const { members, target, links, kind, replicas, image, plannedAtMs, leaderBefore, leaderAfter } = fault;
+  const links = linksOf(fault)?.size;
+  const { members, target, kind, replicas, image, plannedAtMs, leaderBefore, leaderAfter } = fault;
   const [first] = members;
   const role = target !== undefined && "role" in target ? target.role : "member";
+  const place = placesText(fault) && ` of ${placesText(fault)}`;
   const whom =
     links !== undefined
-      ? `${plural(links.length, "link")} ${links.length === 1 ? "was" : "were"}`
+      ? `${plural(links, "link")}${place} ${links === 1 ? "was" : "were"}`
       : members.length !== 1 || first === undefined
-        ? `${plural(members.length, role)} were`
-        : `${first.role === "leader" || first.pod === leaderBefore ? "the leader" : memberText(first)} was`;
+        ? `${plural(members.length, role)}${place} were`
+        : `${first.role === "leader" || first.pod === leaderBefore ? "the leader" : memberText(first)}${place} was`;
   const measuredFromMs = started === null || phases === null ? plannedAtMs : Date.parse(started) + phases.warmup_ms;
   const downtime = faultTraits[kind].isReplaced && fault.forMs !== undefined ? ` for ${formatMs(fault.forMs)}` : "";
   const what =
@@ -112,7 +116,9 @@ function disturbance(fault: Fault, { started, phases }: Summary): string {
         : fault.answers !== undefined
           ? `a request was sent to ${plural(fault.answers.length, role)}`
           : `${whom} ${faultTraits[kind].done}${downtime}`;
-  const deed = `${what}${heightText(fault)} after ${formatMs(Math.round((plannedAtMs - measuredFromMs) / 1000) * 1000)}`;
+  const probed = Math.max(0, ...(fault.measured ?? []).map((aspect) => aspect.links));
+  const sample = probed > 0 && probed < (links ?? 0) ? ` (verified on a sample of ${probed})` : "";
+  const deed = `${what}${heightText(fault)} after ${formatMs(Math.round((plannedAtMs - measuredFromMs) / 1000) * 1000)}${sample}`;
   const elected = leaderBefore !== null && leaderAfter !== null && leaderAfter !== leaderBefore;
   const subject = elected ? "the network elected a new leader and" : "the network";
   switch (fault.failover.state) {

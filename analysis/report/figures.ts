@@ -1,3 +1,4 @@
+import { isOnLinks } from "../../schema/link-set.ts";
 import type { Summary } from "../../schema/summary.ts";
 import type { Overlay } from "../compare/baseline.ts";
 import type { WholeRun } from "../measured-run.ts";
@@ -22,7 +23,7 @@ export interface Course {
 export interface Happened extends Pick<Summary, "members"> {
   readonly faults: readonly Pick<
     Summary["faults"][number],
-    "actedAtMs" | "failover_ms" | "leaderAfterAtMs" | "members" | "healedAtMs" | "links"
+    "actedAtMs" | "failover_ms" | "leaderAfterAtMs" | "members" | "healedAtMs" | "links" | "linkGroups"
   >[];
 }
 
@@ -220,7 +221,7 @@ export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<
 
 function backName({ faults }: Happened): string {
   const hasMembers = faults.some(({ members }) => members.length > 0);
-  const hasLinks = faults.some(({ links }) => links !== undefined);
+  const hasLinks = faults.some(isOnLinks);
   return [...(hasMembers ? ["pod back"] : []), ...(hasLinks ? ["links restored"] : [])].join(", ");
 }
 

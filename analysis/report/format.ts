@@ -1,5 +1,7 @@
+import { linksOf } from "../../schema/link-set.ts";
 import type { LinkChoice, LinkEnd } from "../../schema/links.ts";
 import type { MetricKind, PercentileName } from "../../schema/metric-names.ts";
+import { isPlace, type Ordinals, placeText } from "../../schema/places.ts";
 import type { FaultEvidence } from "../../schema/run.ts";
 import type { Summary } from "../../schema/summary.ts";
 
@@ -149,17 +151,19 @@ export function recoveryText(state: Summary["faults"][number]["failover"]["state
 /** Target of a fault. */
 export function meantText({ target, choice }: Pick<FaultEvidence, "target" | "choice">): string {
   if (target !== undefined) {
-    return "role" in target ? `${target.count} × ${target.role}` : `ordinal ${target.ordinals.join(", ")}`;
+    return endText(target);
   }
   return choice === undefined ? "" : `on ${choiceText(choice)}`;
 }
 
 /** The members that a fault hit, or those at the ends of the links it was on. */
-export function hitText({ members, links, answers }: Summary["faults"][number]): string {
-  const pods = links?.flatMap(({ from, to }) => [from, to]) ?? (answers ?? members).map(({ pod }) => pod);
+export function hitText(fault: Summary["faults"][number]): string {
+  const links = linksOf(fault);
+  const pods = links?.pods ?? (fault.answers ?? fault.members).map(({ pod }) => pod);
   const hit = [...new Set(pods)].sort();
-  const names = links !== undefined && hit.length > 3 ? `${hit.length} members` : hit.join(", ") || "nobody";
-  return links === undefined ? names : `${plural(links.length, "link")} of ${names}`;
+  const names =
+    hit.length > (links === undefined ? mostNamed : 3) ? plural(hit.length, "member") : hit.join(", ") || "nobody";
+  return links === undefined ? names : `${plural(links.size, "link")} of ${names}`;
 }
 
 const patternTexts: Readonly<Record<Extract<LinkChoice, string>, string>> = {
@@ -180,6 +184,22 @@ export function choiceText(choice: LinkChoice): string {
 
 function endText(end: LinkEnd): string {
   if (end === "others") return "all others";
+  if (isPlace(end)) return placeText(end);
   if ("role" in end) return end.count === undefined ? `each ${end.role}` : `${end.count} × ${end.role}`;
-  return "share" in end ? `${formatRatio(end.share)} of the members` : `ordinal ${end.ordinals.join(", ")}`;
+  return "share" in end ? `${formatRatio(end.share)} of the members` : ordinalsText(end);
 }
+
+/** Longer lists of members are replaced by their length. */
+const mostNamed = 10;
+
+const ordinalsText = ({ ordinals, place }: Ordinals): string =>
+  place ?? (ordinals.length > mostNamed ? plural(ordinals.length, "member") : `ordinal ${ordinals.join(", ")}`);
+
+/** Names the nodes and zones that a fault selected its members by; empty if it selected them otherwise. */
+export function placesText({ target, choice }: Pick<FaultEvidence, "target" | "choice">): string {
+  const ends = [target, ...(typeof choice === "object" ? Object.values(choice).flat() : [])];
+  return ends.flatMap((end) => (typeof end === "object" && "place" in end ? (end.place ?? []) : [])).join(" and ");
+}
+
+/** Pages and terminals show each member of a network up to this size. They aggregate a larger one, and name its outliers. */
+export const mostListed = 100;

@@ -110,3 +110,7 @@ ${names.map((row) => html`<tr><th scope="row">${row}</th>${names.map((column) =>
 </table></div>
 `;
 }
+
+/** Collapses a table that has too many rows to scroll past. */
+export const folded = (rows: number, what: string, content: Html): Html =>
+  rows <= 40 ? content : html`<details><summary>${rows} ${what}</summary>\n${content}</details>\n`;

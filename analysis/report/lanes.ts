@@ -85,7 +85,37 @@ export interface HeatMap extends Omit<Lanes, "rows" | "thickness"> {
   })[];
 }
 
-export function heatMap({ family, format, rows, keys = [], ...rest }: HeatMap): Html {
+/** More rows or columns than this would be thinner than a line, and their number of cells grows with the square of the members. */
+const mostCells = 120;
+
+/** Splits a list into at most {@link mostCells} parts of adjacent items. */
+function bands<Item>(items: readonly Item[]): Item[][] {
+  const size = Math.ceil(items.length / mostCells);
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, band) =>
+    items.slice(band * size, (band + 1) * size),
+  );
+}
+
+/** The highest value keeps a slow member visible among its neighbors. */
+const highest = (values: readonly (number | null | undefined)[]): number | null =>
+  values.reduce<number | null>((most, value) => (value == null ? most : Math.max(most ?? value, value)), null);
+
+/** Merges adjacent rows and columns of a large map. */
+function condensed(rows: HeatMap["rows"]): HeatMap["rows"] {
+  if (rows.length <= mostCells && rows.every(({ values }) => values.length <= mostCells)) return rows;
+  return bands(rows).map((band) => {
+    const [first, last] = [band[0]?.name ?? "", band.at(-1)?.name];
+    const values = (band[0]?.values ?? []).map((_, column) => highest(band.map((row) => row.values[column])));
+    return {
+      ...{ name: first, hint: band.length === 1 ? (band[0]?.hint ?? "") : `${first} to ${last}` },
+      values: bands(values).map(highest),
+      frames: band.flatMap(({ frames = [] }) => frames),
+    };
+  });
+}
+
+export function heatMap({ family, format, rows: all, keys = [], ...rest }: HeatMap): Html {
+  const rows = condensed(all);
   const bounds = boundsOf(rows.flatMap(({ values }) => values.flatMap((value) => value ?? [])));
   // Shades are spread over the whole family, but for two or three, which would look farther apart than they are.
   const colorOf = (place: number): string =>
@@ -93,6 +123,7 @@ export function heatMap({ family, format, rows, keys = [], ...rest }: HeatMap): 
   const names = [...bounds.map((bound) => `under ${format(bound)}`), bounds.length === 0 ? "any" : "more"];
   return lanes({
     ...rest,
+    ...(rows !== all && { title: `${rest.title} (each cell shows the highest of adjacent values)` }),
     thickness: 0.94,
     keys: [...names.map((name, place) => ({ name, color: colorOf(place), shape: "swatch" as const })), ...keys],
     rows: rows.map(({ values, frames = [], ...row }) => {

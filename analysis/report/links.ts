@@ -1,13 +1,13 @@
-import type { Link } from "../../schema/links.ts";
+import { nameSome } from "../../schema/errors.ts";
+import { type LinkSet, linksOf } from "../../schema/link-set.ts";
 import type { Endpoint, FaultEvidence } from "../../schema/run.ts";
 import type { LinkOutcome, Summary } from "../../schema/summary.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { linkTolerances } from "../metrics/link-aspects.ts";
-import { linkKey } from "../metrics/links.ts";
 import type { Section } from "./document.ts";
 import { type Key, legend } from "./drawing.ts";
 import { askedText, faultText, measuredText, toleranceText } from "./fault-text.ts";
-import { choiceText, formatRange, formatTenths, meantText, plural } from "./format.ts";
+import { choiceText, formatRange, formatTenths, meantText, mostListed, plural } from "./format.ts";
 import { type Html, html, matrix, nothing, table } from "./html.ts";
 import { type RingLine, ring } from "./ring.ts";
 
@@ -86,7 +86,7 @@ function matrices({ delays, regions }: Profile): Html {
     });
   const members = names.map((name) => {
     const pods = Object.keys(regions).filter((pod) => regions[pod] === name);
-    return html`<dt>${name}</dt><dd>${pods.join(", ")}</dd>\n`;
+    return html`<dt>${name}</dt><dd>${pods.length > mostDrawn ? nameSome(pods) : pods.join(", ")}</dd>\n`;
   });
   return html`<div class="matrices">
 ${delayMatrix("Configured one-way delay, ms", ({ asked_ms }) => asked_ms)}${delayMatrix("Measured median delay, ms", ({ measured_ms }) => measured_ms)}</div>
@@ -102,12 +102,19 @@ const wholeMs = (ms: number): number => Math.max(0, Math.round(ms - 0.25));
 /** Faults that did the same to the same links, one after the other. */
 interface FaultGroup {
   readonly fault: FaultEvidence;
-  readonly links: readonly Link[];
+  readonly links: LinkSet;
   /** Each with its number and when it was on, in words. */
   readonly times: readonly string[];
 }
 
 const mostGroups = 12;
+const mostDrawn = 24;
+
+/** Picks members of a large network to draw: from each side in proportion to its size, and at least one. */
+function sampleOf(sides: readonly (readonly Endpoint[])[]): Endpoint[] {
+  const all = sides.reduce((sum, side) => sum + side.length, 0);
+  return sides.flatMap((side) => side.slice(0, Math.ceil((mostDrawn * side.length) / all))).slice(0, mostListed);
+}
 
 /** The members on a ring for each fault on links, with the links it was on. */
 export function linkRings(faults: readonly FaultEvidence[], members: readonly Endpoint[], measureFromMs: number): Html {
@@ -128,41 +135,40 @@ ${rest <= 0 ? nothing : html`<p class="note">${plural(rest, "fault")} more had o
 function groupsOf(faults: readonly FaultEvidence[], measureFromMs: number): FaultGroup[] {
   const groups = new Map<string, FaultGroup>();
   for (const [position, fault] of faults.entries()) {
-    const { links, shape, actedAtMs, healedAtMs } = fault;
-    if (links === undefined || links.length === 0 || actedAtMs === null) continue;
+    const [links, { shape, actedAtMs, healedAtMs }] = [linksOf(fault), fault];
+    if (links === undefined || links.size === 0 || actedAtMs === null) continue;
     const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
     const end = healedAtMs == null ? "not seen to end" : `to ${at(healedAtMs)}`;
     const time = `fault ${position + 1}: ${at(actedAtMs)} ${end}`;
-    const key = JSON.stringify([shape, links]);
+    const key = JSON.stringify([shape, fault.links ?? fault.linkGroups]);
     groups.set(key, { fault, links, times: [...(groups.get(key)?.times ?? []), time] });
   }
   return [...groups.values()];
 }
 
-function drawGroup({ fault, links, times }: FaultGroup, members: readonly Endpoint[], id: string): Html {
+function drawGroup({ fault, links, times }: FaultGroup, all: readonly Endpoint[], id: string): Html {
+  // Members that lost or kept the same links stand together.
+  const sides = [...Map.groupBy(all, ({ pod }) => links.sideOf(pod)).values()];
+  const members = all.length <= mostListed ? all : sampleOf(sides);
   const isCut = fault.shape?.cut === true;
-  const on = new Set(links.map(linkKey));
+  const { size } = links;
   const lines = members.flatMap(({ pod: one }, index) =>
     members.slice(index + 1).map(({ pod: other }): RingLine => {
-      const [there, back] = [on.has(linkKey({ from: one, to: other })), on.has(linkKey({ from: other, to: one }))];
+      const [there, back] = [links.has(one, other), links.has(other, one)];
       const ends = there ? { from: one, to: other } : { from: other, to: one };
       if (!there && !back) return { ...ends, color: "var(--quiet)", width: 0.7 };
       const color = isCut ? "var(--bad)" : "var(--line-2)";
-      return { ...ends, color, width: on.size > 60 ? 0.7 : 1.5, isDashed: isCut, isArrow: there !== back };
+      return { ...ends, color, width: size > 60 ? 0.7 : 1.5, isDashed: isCut, isArrow: there !== back };
     }),
   );
-  // Members that lost or kept the same links stand together.
-  const sides = Map.groupBy(members, ({ pod }) =>
-    links
-      .flatMap(({ from, to }) => (from === pod ? to : []))
-      .toSorted()
-      .join(),
-  );
-  const drawn = [...sides.values()].flat().map((one) => ({ ...one, isFilled: one.pod === fault.leaderBefore }));
-  const description = `${faultText(fault)} ${meantText(fault)}; ${times.join("; ")}. ${plural(links.length, "link")}, one way each.`;
+  const drawn = sides
+    .flat()
+    .filter((one) => members.includes(one))
+    .map((one) => ({ ...one, isFilled: one.pod === fault.leaderBefore }));
+  const description = `${faultText(fault)} ${meantText(fault)}; ${times.join("; ")}. ${plural(size, "link")}, one way each.`;
   return html`<figure>
 ${ring({ id, title: faultText(fault), description }, drawn, lines)}
-<figcaption><strong>${faultText(fault)}</strong> <span>${meantText(fault)}</span> <span>${times.join("; ")}</span></figcaption>
+<figcaption><strong>${faultText(fault)}</strong> <span>${meantText(fault)}</span> <span>${times.join("; ")}</span>${members === all ? nothing : html` <span>${members.length} of ${plural(all.length, "member")} are drawn</span>`}</figcaption>
 </figure>
 `;
 }

@@ -1,14 +1,27 @@
+import { nameSome } from "../../schema/errors.ts";
 import { type Endpoint, type FaultEvidence, startOfFault } from "../../schema/run.ts";
 import type { PodChange, Summary } from "../../schema/summary.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { type MemberHit, membersHit } from "../metrics/links.ts";
 import { type MemberCell, type MemberGrid, type MemberRow, spanOf } from "../metrics/members.ts";
+import type { PlacedRecord } from "../metrics/placement.ts";
 import { timeTicks } from "./chart.ts";
 import { type Key, legend } from "./drawing.ts";
-import { formatCount, formatMetric, formatMs, formatRate, formatRatio, formatTenths, plural } from "./format.ts";
-import { type Html, html, matrix, nothing, table } from "./html.ts";
+import {
+  formatCount,
+  formatMetric,
+  formatMs,
+  formatRate,
+  formatRatio,
+  formatTenths,
+  mostListed,
+  plural,
+} from "./format.ts";
+import { folded, type Html, html, matrix, nothing, table } from "./html.ts";
 import { type HeatMap, heatMap } from "./lanes.ts";
+import { outliers } from "./outliers.ts";
+import { placementTable } from "./placement.ts";
 import { ring } from "./ring.ts";
 
 /** A member's part in a run. */
@@ -48,7 +61,7 @@ export function memberFigures(grid: MemberGrid, run: WholeRun, summary: Summary)
         }),
       })),
     });
-  return html`${topology(members, measureFromMs)}
+  return html`${topology(members, measureFromMs)}${run.spec.endpoints.length > mostListed ? outliers(members) : nothing}
 ${map(
   { id: "memberrate", title: "Operations per second by member", family: "rate", format: formatRate },
   ({ count }) => (count === 0 ? null : (count * 1000) / grid.widthMs),
@@ -74,10 +87,11 @@ export function withParts<Row extends Named>(
     const fromMs = startOfFault(fault) ?? 0;
     return actedAtMs === null ? [] : membersHit(fault, pods).map((hit) => ({ ...hit, kind, actedAtMs, fromMs }));
   });
+  const byPod = Map.groupBy(hits, ({ pod }) => pod);
   return rows.map((row) => ({
     ...row,
     role: row.pod === leaders.at(-1) ? leading : leaders.includes(row.pod) ? "led before a fault" : "",
-    hits: hits.filter(({ pod }) => pod === row.pod),
+    hits: byPod.get(row.pod) ?? [],
   }));
 }
 
@@ -94,8 +108,11 @@ export function topology(all: readonly (Named & Part)[], measureFromMs: number):
       : `${leader.pod} ${leader.role === "leader" ? "leads" : "led at the end"}.`,
     hit.length === 0
       ? "No member was hit by a fault."
-      : hit.map((one) => `${one.pod}: ${partOf(one, measureFromMs)}.`).join(" "),
+      : members.length > mostListed
+        ? `Faults hit ${nameSome(hit.map(({ pod }) => pod))}.`
+        : hit.map((one) => `${one.pod}: ${partOf(one, measureFromMs)}.`).join(" "),
   ].join(" ");
+  if (members.length > mostListed) return html`<h3>Who took part</h3>\n<p>${description}</p>`;
   const keys: Key[] = [
     ...(leader === undefined ? [] : [{ name: leader.role, color: "var(--line-1)", shape: "swatch" as const }]),
     ...(hit.length === 0 ? [] : [{ name: "hit by a fault", color: "var(--bad)", shape: "ring" as const }]),
@@ -150,26 +167,27 @@ const causes: Readonly<Record<PodChange["by"], string>> = {
 };
 
 /** Changes of the network's pods, and the version of each; runs of older versions do not tell. */
-export function podTables({ members }: Summary, measureFromMs: number): Html {
+export function podTables({ members }: Summary, placed: readonly PlacedRecord[], measureFromMs: number): Html {
   if (members === undefined) return nothing;
-  const { pods, changes } = members;
+  const { changes } = members;
   const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
   const events = table(
     "Members that exited or were replaced, timed from the start of the measure phase",
     ["when:", "pod", "what", "because of"],
     changes.map(({ pod, atMs, by, what }) => [at(atMs), pod, what, causes[by]]),
   );
+  const hasZones = placed.some(({ zone }) => zone !== null);
   const versions = table(
     "Pods of the network; a replacement pod has its own row",
-    ["pod", "node", "from:", "image", "digest"],
-    pods.flatMap(({ pod, node, seenAtMs, containers }) =>
+    ["pod", "node", ...(hasZones ? ["zone"] : []), "from:", "image", "digest"],
+    placed.flatMap(({ pod, node, zone, seenAtMs, containers }) =>
       containers.map(({ image, digest }) => [
-        ...[pod, node ?? "none", at(seenAtMs), image],
+        ...[pod, node ?? "none", ...(hasZones ? [zone ?? "none"] : []), at(seenAtMs), image],
         html`<code>${digest?.slice(0, "sha256:".length + 12) ?? "unknown"}</code>`,
       ]),
     ),
   );
-  return html`${changes.length === 0 ? nothing : events}
+  return html`${placementTable(placed)}${changes.length === 0 ? nothing : folded(changes.length, "changes of pods", events)}
 <details><summary>Versions of the members</summary>
 ${versions}</details>
 `;

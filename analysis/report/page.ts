@@ -1,9 +1,11 @@
 import { faultTraits } from "../../schema/faults.ts";
+import { isOnLinks } from "../../schema/link-set.ts";
 import type { TracesFile } from "../../schema/observed.ts";
 import type { CheckerResult, Reason, Summary } from "../../schema/summary.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { memberGrid, spanOf } from "../metrics/members.ts";
 import { timeline } from "../metrics/merge.ts";
+import { placementOf } from "../metrics/placement.ts";
 import type { Optional } from "../results/optional.ts";
 import type { Analysis } from "../summary.ts";
 import { conclusion } from "./conclusion.ts";
@@ -11,7 +13,7 @@ import { document, type Section } from "./document.ts";
 import { failureRows } from "./failures.ts";
 import { distributionFigure, endOf, type NamedOverlay, timeFigures } from "./figures.ts";
 import { formatCount, formatMs, formatRatio, plural, sentence } from "./format.ts";
-import { type Html, html, nothing, type Result, table } from "./html.ts";
+import { folded, type Html, html, nothing, type Result, table } from "./html.ts";
 import { linksSection } from "./links.ts";
 import { memberFigures, podTables, scopeFigures } from "./members.ts";
 import { figureText, headline, keyFigures, originOf } from "./opening.ts";
@@ -55,7 +57,7 @@ export function renderReport(
       grid && {
         id: "members",
         title: "Members",
-        content: html`${memberFigures(grid, run, summary)}${versionFigure(summary, run.measureFromMs, spanOf(grid))}${scopeFigures(summary)}${podTables(summary, run.measureFromMs)}`,
+        content: html`${memberFigures(grid, run, summary)}${versionFigure(summary, run.measureFromMs, spanOf(grid))}${scopeFigures(summary)}${podTables(summary, placementOf(data), run.measureFromMs)}`,
       },
     run && ownSection(run, summary, endOf(points)),
     run && sampled(traces, run),
@@ -162,7 +164,7 @@ function faults(summary: Summary): Section | null {
       ]),
       ...(fault.answers ?? []).map(({ atMs, pod, text }): Seen => [atMs, `${pod} ${text}`]),
       // The leader may well stay after a request or a change of links.
-      ...((fault.links ?? fault.answers) !== undefined && fault.leaderAfter === null
+      ...((isOnLinks(fault) || fault.answers !== undefined) && fault.leaderAfter === null
         ? []
         : [
             [
@@ -175,7 +177,7 @@ function faults(summary: Summary): Section | null {
       ...after(fault.clients?.ms, "writes back to normal, including at members that were cut off"),
     ];
     const ordered = [...events].sort(([a], [b]) => (a ?? Infinity) - (b ?? Infinity));
-    return table(
+    const all = table(
       `Fault ${position + 1}, timed from its injection`,
       ["when", "event"],
       ordered.map(([atMs, what]) => [
@@ -185,6 +187,7 @@ function faults(summary: Summary): Section | null {
         what,
       ]),
     );
+    return folded(ordered.length, `events of fault ${position + 1}`, all);
   });
   const content = html`${shown(faultsTable(summary))}
 ${meanwhile(summary)}

@@ -1,3 +1,4 @@
+import { isOnLinks } from "../../schema/link-set.ts";
 import { endOfFault } from "../../schema/run.ts";
 import type { CheckerResult, Summary } from "../../schema/summary.ts";
 import { faultText, heightText, proofOf } from "./fault-text.ts";
@@ -61,7 +62,7 @@ export const faultsTable = ({ faults }: Summary): SummaryTable => ({
       atMs === null || fault.actedAtMs === null ? "–" : `+${formatMs(atMs - fault.actedAtMs)}`;
     const { state, ms } = fault.meanwhile?.recovery ?? { state: "unknown", ms: null };
     return [
-      `${position + 1}: ${faultText(fault)} ${fault.links === undefined ? "" : "on "}${hitText(fault)}${heightText(fault)}`,
+      `${position + 1}: ${faultText(fault)} ${isOnLinks(fault) ? "on " : ""}${hitText(fault)}${heightText(fault)}`,
       { state: isProved ? "good" : "bad", text },
       failoverText(fault),
       gapText(fault),

@@ -130,6 +130,18 @@ export const sqlTables: Readonly<Record<string, SqlTable>> = {
       column("healed_us", "BIGINT", "when these links were restored"),
     ],
   },
+  placements: {
+    description: "One row per pod of the network; a replacement pod has its own row.",
+    columns: [
+      run,
+      column("pod", "VARCHAR", "name of the pod"),
+      column("ordinal", "INTEGER", "ordinal of its member, as in `events.endpoint`; null for other pods"),
+      column("node", "VARCHAR", "its node; null if it never got one"),
+      column("zone", "VARCHAR", "its zone in `placement.zones`, or else the zone of its node; null without one"),
+      column("seen_us", "BIGINT", "when the conductor first saw it"),
+      column("gone_us", "BIGINT", "when its deletion began; null if it stayed"),
+    ],
+  },
   series: {
     description: "One row per sample of a Prometheus series (`metrics.json`); empty if Prometheus was not queried.",
     columns: [

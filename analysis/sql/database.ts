@@ -2,10 +2,12 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type DuckDBConnection, DuckDBInstance, type DuckDBValue, StatementType } from "@duckdb/node-api";
 import { InputError, messageOf, refusal } from "../../schema/errors.ts";
+import { linksOf } from "../../schema/link-set.ts";
 import { plainLink } from "../../schema/links.ts";
 import { eventColumns, type WorkerResult } from "../../schema/results.ts";
 import { clockDriftMs } from "../checks/clock.ts";
 import { failedOf } from "../metrics/merge.ts";
+import { placementOf } from "../metrics/placement.ts";
 import { type RunData, readRun } from "../results/read.ts";
 import { sqlTables, systemTables } from "./columns.ts";
 
@@ -88,6 +90,7 @@ export class ResultsDatabase {
     );
     await this.#insert("operations", runs.flatMap(operationRows));
     await this.#insert("faults", runs.flatMap(faultRows));
+    await this.#insert("placements", runs.flatMap(placementRows));
     await this.#insert("series", runs.flatMap(seriesRows));
     await this.#insert("links", runs.flatMap(linkRows));
     const stored = { events: { columns: eventColumns }, ...systemTables };
@@ -193,7 +196,7 @@ function faultRows({ spec, conductor }: WholeData): Cell[][] {
       ...[spec.run, fault.index, fault.kind],
       ...[usOf(fault.plannedAtMs), usOf(fault.actedAtMs), fault.applied],
     ];
-    const onLinks = [fault.links?.length ?? null, usOf(fault.healedAtMs ?? null)];
+    const onLinks = [linksOf(fault)?.size ?? null, usOf(fault.healedAtMs ?? null)];
     return fault.members.length === 0
       ? [[...common, null, null, null, null, null, ...onLinks]]
       : fault.members.map(({ pod, ordinal, role, goneAtMs, readyAtMs }) => [
@@ -201,6 +204,11 @@ function faultRows({ spec, conductor }: WholeData): Cell[][] {
         ]);
   });
 }
+
+const placementRows = (run: WholeData): Cell[][] =>
+  placementOf(run).map(({ pod, ordinal, node, zone, seenAtMs, goneAtMs }) => [
+    ...[run.spec.run, pod, ordinal, node, zone, usOf(seenAtMs), usOf(goneAtMs)],
+  ]);
 
 const seriesRows = ({ spec, observed }: WholeData): Cell[][] =>
   (observed?.series ?? []).flatMap(({ name, labels, points }) =>

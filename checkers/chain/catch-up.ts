@@ -1,4 +1,5 @@
 import { formatMs, plural } from "../../analysis/report/format.ts";
+import { isOnLinks } from "../../schema/link-set.ts";
 import type { Endpoint, FaultEvidence } from "../../schema/run.ts";
 import { pollEveryMs } from "./checker.ts";
 import type { Peak, Timeline } from "./heights.ts";
@@ -24,10 +25,10 @@ const never = Number.POSITIVE_INFINITY;
 
 /** Returns when each fault stopped holding a member back. A fault that should have acted on the member but did not never ends. */
 export function releasesOf(faults: readonly FaultEvidence[], ordinal?: number): number[] {
-  return faults.flatMap(({ actedAtMs, forMs = 0, links, healedAtMs, members, target }) => {
+  return faults.flatMap(({ actedAtMs, forMs = 0, healedAtMs, members, target, ...fault }) => {
     if (actedAtMs === null)
       return target && "ordinals" in target && target.ordinals.includes(ordinal ?? -1) ? never : [];
-    if (links !== undefined) return healedAtMs ?? never;
+    if (isOnLinks(fault)) return healedAtMs ?? never;
     const hit = members.filter((member) => member.ordinal === (ordinal ?? member.ordinal));
     return hit.map(({ goneAtMs }) => Math.max(actedAtMs, goneAtMs ?? 0) + forMs);
   });

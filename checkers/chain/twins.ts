@@ -1,4 +1,5 @@
 import { formatRatio } from "../../analysis/report/format.ts";
+import { linksOf } from "../../schema/link-set.ts";
 import { type Endpoint, type FaultEvidence, twinShare } from "../../schema/run.ts";
 import type { FinalBlocks } from "./agreement.ts";
 import { type Peak, Timeline } from "./heights.ts";
@@ -50,8 +51,8 @@ export function judgeTwins(
       : `${pod} had another block at height ${height}`;
   };
   // A copy that stalled just before the partition is within the slack, but never gets the blocks that its own side already had.
-  const whyLeftBehind = ({ pod, ordinal }: Endpoint, { actedAtMs, healedAtMs, links = [] }: FaultEvidence) => {
-    const side = run.spec.endpoints.filter((one) => !links.some(({ from, to }) => from === one.pod && to === pod));
+  const whyLeftBehind = ({ pod, ordinal }: Endpoint, { actedAtMs, healedAtMs, ...fault }: FaultEvidence) => {
+    const side = run.spec.endpoints.filter((one) => !linksOf(fault)?.has(one.pod, pod));
     const known = Math.max(-1, ...side.map((one) => honestOf(one.ordinal).at(actedAtMs ?? 0).head));
     const { head } = timelineOf(ordinal).at(Math.max(healedAtMs ?? run.all.endMs, (actedAtMs ?? 0) + slackMs));
     return head < known ? `${pod} had stopped at height ${head} while its side was at ${known}` : undefined;
@@ -59,10 +60,11 @@ export function judgeTwins(
   for (const member of twins) {
     const copy = twins.find(({ ordinal }) => ordinal === member.twin && ordinal > member.ordinal);
     if (copy === undefined) continue;
-    const pods = [member.pod, copy.pod];
     const cuts = run.faults.filter(
-      ({ actedAtMs, shape, links = [] }) =>
-        actedAtMs !== null && shape?.cut && links.some(({ from, to }) => pods.includes(from) && pods.includes(to)),
+      ({ actedAtMs, shape, ...fault }) =>
+        actedAtMs !== null &&
+        shape?.cut &&
+        (linksOf(fault)?.has(member.pod, copy.pod) || linksOf(fault)?.has(copy.pod, member.pod)),
     );
     const reasons = (cuts.length > 0 ? cuts : [undefined]).map((cut) => {
       const atMs = cut?.actedAtMs ?? run.all.waitFromMs;

@@ -40,6 +40,15 @@ export const reportSchema = z.object({
 });
 export type Report = z.output<typeof reportSchema>;
 
+/** All pairs of 200 peers. */
+const mostPairs = 40_000;
+
+/** Returns the peers whose writes are followed to all others: all of them, or evenly spaced ones in a network with too many pairs. */
+export function followedWriters<Peer>(peers: readonly Peer[]): Peer[] {
+  const every = Math.ceil(peers.length ** 2 / mostPairs);
+  return peers.filter((_, index) => index % every === 0);
+}
+
 /** µs and how often. */
 type Latencies = readonly (readonly [us: number, count: number])[];
 
@@ -79,6 +88,10 @@ export class Reports {
     const reports = [...this.#reports.values()];
     const gaps = reports.flatMap(({ written, longestGapMs }) => (written > 1 ? (longestGapMs ?? []) : []));
     const hasWritten = this.#pairs.some(({ written }) => written > 0);
+    const [writers, peers] = [followedWriters([...this.#ordinals]).length, this.#ordinals.size];
+    const sample = writers < peers && {
+      note: `a sample: the writes of ${writers} of ${peers} peers, followed to every peer`,
+    };
     return {
       ...durationAt("message_latency", all, 0.5, hasWritten),
       ...durationAt("message_latency_p99", all, 0.99, hasWritten),
@@ -87,6 +100,7 @@ export class Reports {
       delivered_ratio: this.#unknown() ?? {
         part: this.#pairs.reduce((sum, { latencies }) => sum + countOf(latencies), 0),
         of: this.#pairs.reduce((sum, { written }) => sum + written, 0),
+        ...sample,
       },
       ...(gaps.length === 0 ? {} : { write_gap: { value: Math.max(...gaps) } }),
       ...(resyncs.length === 0 || !hasWritten
@@ -191,7 +205,7 @@ export class Reports {
       });
       if (!restarted) latencies.set(reader, new Map(known));
     }
-    return [...this.#ordinals.values()].flatMap((writer) => {
+    return followedWriters([...this.#ordinals.values()]).flatMap((writer) => {
       const hops = this.#hopsFrom(writer);
       const counts = [...latencies.values()].map((from) => countOf(from.get(writer) ?? []));
       const written = Math.max(this.#reports.get(writer)?.written ?? 0, ...counts); // a restarted one has forgotten some

@@ -41,6 +41,7 @@ function resyncTable(resyncs: PeerTables["resyncs"], { faults }: Summary): Html 
 /** The median latency from each peer to each other. */
 function latencyMatrix(pairs: PeerTables["pairs"]): Html {
   const ordinals = [...new Set(pairs.flatMap(({ writer, reader }) => [writer, reader]))].sort((a, b) => a - b);
+  const writers = new Set(pairs.map(({ writer }) => writer));
   const found = new Map(pairs.map(({ writer, reader, p50_ms }) => [`${writer} ${reader}`, p50_ms]));
   const all = pairs.flatMap(({ p50_ms }) => p50_ms ?? []);
   if (all.length === 0) return nothing;
@@ -55,11 +56,13 @@ function latencyMatrix(pairs: PeerTables["pairs"]): Html {
     description: `A row for each peer that wrote, a column for each that received: ${range(all)}.`,
     family: "heat",
     format: formatMs,
-    rows: ordinals.map((writer) => {
-      const values = ordinals.map((reader) => found.get(`${writer} ${reader}`) ?? null);
-      const known = values.flatMap((value) => value ?? []);
-      return { name: `from ${writer}`, hint: `from peer ${writer}: ${range(known)}`, values };
-    }),
+    rows: ordinals
+      .filter((ordinal) => writers.has(ordinal))
+      .map((writer) => {
+        const values = ordinals.map((reader) => found.get(`${writer} ${reader}`) ?? null);
+        const known = values.flatMap((value) => value ?? []);
+        return { name: `from ${writer}`, hint: `from peer ${writer}: ${range(known)}`, values };
+      }),
     ticks: ordinals.flatMap((ordinal, index) =>
       index % every === 0 ? { at: (index + 0.5) / ordinals.length, text: `${index === 0 ? "to " : ""}${ordinal}` } : [],
     ),

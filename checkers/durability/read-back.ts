@@ -1,7 +1,7 @@
 import type { WorkerResult } from "../../schema/results.ts";
 import type { Endpoint } from "../../schema/run.ts";
 import { type Connector, overruled } from "../../workloads/core/connector.ts";
-import type { Random } from "../../workloads/core/random.ts";
+import { type Random, shuffled } from "../../workloads/core/random.ts";
 import { isOfEarlierRun } from "../../workloads/core/values.ts";
 import { type ExpectedKey, fingerprint, type WriteLog } from "./write-log.ts";
 
@@ -45,9 +45,16 @@ const mostFailures = 8;
 /** Part of the time that the first round may take: members that lack a write need the rest to catch up. */
 const firstRound = 0.5;
 
+/** A key is read from every member of a network up to this size, and from a sample of a larger one. */
+const mostAskedAll = 100;
+/** The smallest sample of members for a key, and the fewest keys that each member is asked for. */
+const sample = { members: 20, keys: 3 };
+
 /** A key and the members' latest answers for it. */
 interface Look {
   readonly expected: ExpectedKey;
+  /** The members that are asked first. */
+  readonly members: Reader["members"];
   found: ReadonlyMap<number | null, Value>;
   /** Why no member has returned its value; undefined until a member is queried. */
   problem: string | undefined;
@@ -57,7 +64,8 @@ const isExpected = ({ possible }: ExpectedKey, value: Value): boolean =>
   value === overruled || possible.has(fingerprint(value));
 
 /**
- * Reads written keys back from every member and compares. Keys that some member lacks are read again until all members that
+ * Reads written keys back from every member, or from a rotating sample of a large network, and compares.
+ * Keys that some member lacks are read again until all members that
  * answer have them, or the time is over. Keys that no member returns count as unread, and nothing is concluded from
  * them; keys for which there was no time are left out.
  *
@@ -68,9 +76,15 @@ export async function checkDurability(
   reader: Reader,
   options: ReadBackOptions,
 ): Promise<{ result: Durability; reasons: string[] }> {
-  const looks = log
-    .chosen(options.random)
-    .map((expected): Look => ({ expected, found: new Map(), problem: undefined }));
+  const keys = log.chosen(options.random);
+  const all = reader.members.length;
+  const needed = Math.max(sample.members, Math.ceil((sample.keys * all) / keys.length));
+  const perKey = all <= mostAskedAll ? all : Math.min(all, needed);
+  const order = perKey < all ? shuffled(reader.members, options.random) : reader.members;
+  const looks = keys.map((expected, index): Look => {
+    const members = Array.from({ length: perKey }, (_, place) => order[(index * perKey + place) % all] ?? null);
+    return { expected, members, found: new Map(), problem: undefined };
+  });
   let open: readonly Look[] = looks;
   for (let round = 0; open.length > 0 && options.timePassed() < 1; round += 1) {
     if (round > 0) await options.pause();
@@ -81,7 +95,12 @@ export async function checkDurability(
   const problems = looks.flatMap(({ found, problem }) => (found.size === 0 && problem !== undefined ? [problem] : []));
   const read = looks.filter(({ found }) => found.size > 0);
   return {
-    result: { ...log.acknowledged, keysUnread: problems.length, ...resultOf(read, reader, options.run) },
+    result: {
+      ...log.acknowledged,
+      keysUnread: problems.length,
+      ...resultOf(read, reader, options.run),
+      ...(perKey < all && { membersPerKey: perKey }),
+    },
     reasons: [...new Set(problems)].slice(0, mostExamples),
   };
 }
@@ -100,6 +119,11 @@ function resultOf(
   const isLost = (look: Look): boolean => lacking(look).length === look.found.size;
   const overruledKeys = read.filter(({ found }) => [...found.values()].includes(overruled)).length;
   const members = reader.members.flatMap((member) => member ?? []);
+  const answered = Map.groupBy(
+    read.flatMap(({ found }) => [...found.keys()]),
+    (member) => member,
+  );
+  const lacks = Map.groupBy(wrong.flatMap(lacking), ([member]) => member);
   return {
     keysChecked: read.length,
     lost: wrong.filter(isLost).length,
@@ -112,8 +136,8 @@ function resultOf(
       missing: wrong.filter((look) => !isLost(look)).length,
       members: members.map((ordinal) => ({
         ordinal,
-        keys: sum(({ found }) => (found.has(ordinal) ? 1 : 0)),
-        lacks: sum((look) => (lacking(look).some(([member]) => member === ordinal) ? 1 : 0)),
+        keys: answered.get(ordinal)?.length ?? 0,
+        lacks: lacks.get(ordinal)?.length ?? 0,
       })),
     }),
     examples: [...wrong.filter(isLost), ...wrong.filter((look) => !isLost(look))]
@@ -155,13 +179,20 @@ async function lookAtAll(looks: readonly Look[], reader: Reader, timeLeft: () =>
     while (timeLeft()) {
       const { value: look, done } = left.next();
       if (done) return;
-      const found = new Map<number | null, Value>();
-      const problems = await Promise.all(reader.members.map((member) => ask(look.expected.key, member, found)));
-      look.problem = problems.find((problem) => problem !== undefined);
       // A member that lacked the write and no longer answers has not shown that it caught up.
-      look.found = new Map([...look.found, ...found]);
+      const found = new Map(look.found);
+      const askAll = (members: Reader["members"]) =>
+        Promise.all(members.map((member) => ask(look.expected.key, member, found)));
+      const asked = new Set([...look.members, ...lacking(look).map(([member]) => member)]);
+      const problems = await askAll([...asked]);
+      // A sample cannot show that a write is lost, so the other members are asked until one has it.
+      const isFound = () => lacking({ ...look, found }).length < found.size;
+      const others = isFound() ? [] : reader.members.filter((member) => !asked.has(member));
+      while (others.length > 0 && !isFound()) await askAll(others.splice(0, look.members.length));
+      look.problem = problems.find((problem) => problem !== undefined);
+      look.found = found;
     }
   };
-  const atOnce = Math.max(1, Math.floor(mostRequests / reader.members.length));
+  const atOnce = Math.max(1, Math.floor(mostRequests / (looks[0]?.members.length ?? 1)));
   await Promise.all(Array.from({ length: atOnce }, work));
 }

@@ -21,8 +21,14 @@ export function shownLossText(found: Found): string {
     shown === 1
       ? "too few to be sure of detecting any loss"
       : `enough to detect a loss of ${formatAtMost(shown ?? 1)} or more`;
-  return `${readBackText(found)}${shown === undefined || acknowledged === 0 ? "" : `; ${what}`}`;
+  return `${readBackText(found)}${shown === undefined || acknowledged === 0 ? "" : `; ${what}`}${sampleText(found)}`;
 }
+
+/** States what a sample of the members covers; empty if each key was read from all of them. */
+const sampleText = ({ members_per_key: perKey, members = [] }: Found): string =>
+  perKey === undefined
+    ? ""
+    : `; each key was read from ${perKey} of ${formatCount(members.length)} members in rotation, so a write that is missing at only a few members can go undetected`;
 
 /**
  * `of 637 acknowledged writes, 327 were read back and none was lost; enough to detect a loss of 2 % or more`, or

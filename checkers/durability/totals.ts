@@ -15,6 +15,7 @@ export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Su
   const deletes = total((result) => result.acknowledgedDeletes ?? 0);
   const acknowledged = total((result) => result.acknowledged);
   const examples = results.flatMap((result) => result.examples);
+  const samples = results.flatMap(({ membersPerKey }) => membersPerKey ?? []);
   return {
     acknowledged,
     keys_checked: total((result) => result.keysChecked),
@@ -30,15 +31,15 @@ export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Su
         { acknowledged: deletes, readBack: total(({ sample }) => sample?.deletes ?? 0) },
       ]),
     }),
+    ...(samples.length > 0 && { members_per_key: Math.min(...samples) }),
     ...(examples.length > 0 && { examples }),
   };
 }
 
 function membersOf(all: readonly NonNullable<Found["members"]>[number][]): NonNullable<Found["members"]> {
-  return [...new Set(all.map(({ ordinal }) => ordinal))]
-    .sort((a, b) => a - b)
-    .map((ordinal) => {
-      const own = all.filter((member) => member.ordinal === ordinal);
+  return [...Map.groupBy(all, ({ ordinal }) => ordinal)]
+    .sort(([a], [b]) => a - b)
+    .map(([ordinal, own]) => {
       const sum = (of: "keys" | "lacks"): number => own.reduce((total, member) => total + member[of], 0);
       return { ordinal, keys: sum("keys"), lacks: sum("lacks") };
     });

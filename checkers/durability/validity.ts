@@ -42,7 +42,8 @@ export function doubtsOf(run: MeasuredRun, totals: Totals): { unknown: Doubt[]; 
     unknown.push({ text: `${shownLossText(totals)}.`, fix: fixes.more });
   }
 
-  const silent = members.filter(({ keys }) => keys < checked / 2).map(({ ordinal }) => ordinal);
+  const asked = (checked * (totals?.members_per_key ?? members.length)) / members.length;
+  const silent = members.filter(({ keys }) => keys < asked / 2).map(({ ordinal }) => ordinal);
   if (silent.length > 0 && hasObjective("missing_writes")) {
     const text = `${membersText(silent)} answered for few or no keys, so missing writes cannot be detected there.`;
     unknown.push({ text, fix: fixes.serve });

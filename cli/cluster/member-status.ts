@@ -1,20 +1,28 @@
-import type { V1Pod } from "@kubernetes/client-node";
+import type { V1Node, V1Pod } from "@kubernetes/client-node";
+import { mostListed, plural } from "../../analysis/report/format.ts";
+import { zoneLabel } from "../../schema/places.ts";
 import type { Endpoint } from "../../schema/run.ts";
+import { notReady } from "./node-health.ts";
 import { isReady } from "./pods.ts";
 
-/** Joins members with their pods and with whom each is connected to, both by the pod's name. */
+/** Joins members with their pods, their nodes and with whom each is connected to, both by the pod's name. */
 export function memberStatuses(
   members: readonly Endpoint[],
   pods: readonly V1Pod[],
   connected: ReadonlyMap<string, readonly string[]>,
+  nodes: readonly V1Node[] = [],
 ) {
+  const nodesByName = new Map(nodes.map((node) => [node.metadata?.name, node]));
   const byName = new Map(pods.map((pod) => [pod.metadata?.name ?? "", pod]));
   const peerIds = new Set(members.flatMap(({ attributes }) => attributes?.peerId ?? []));
-  return members.map(({ ordinal, pod: name, attributes = {} }) => {
+  return members.map(({ ordinal, pod: name, zone, attributes = {} }) => {
     const found = byName.get(name);
     const status = found?.status;
     const containers = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
     const peers = connected.get(name);
+    const node = nodesByName.get(found?.spec?.nodeName);
+    const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
+    const failure = node && notReady(node);
     return {
       ordinal,
       pod: name,
@@ -24,23 +32,43 @@ export function memberStatuses(
       // Null where it was not asked or did not answer.
       connections: peers === undefined ? null : new Set(peers.filter((id) => peerIds.has(id))).size,
       attributes,
+      node: found?.spec?.nodeName ?? null,
+      zone: zone ?? node?.metadata?.labels?.[zoneLabel] ?? null,
+      // Kubernetes' reason why the pod has no working node.
+      problem: failure
+        ? `its node ${failure.what}`
+        : scheduled?.status === "False"
+          ? (scheduled.message ?? null)
+          : null,
     };
   });
 }
 
-/** Lines for people: how many are ready, then one a member. */
+/** Lines for people: how many are ready, then one a member. A large network gets a line for each node, and for each member with trouble. */
 export function statusText(members: ReturnType<typeof memberStatuses>): string {
   const ready = members.filter((member) => member.ready).length;
   const width = Math.max(...members.map(({ pod }) => pod.length), 3);
-  const lines = members.map(({ pod, ready: isReady, phase, restarts, connections, attributes }) => {
+  const placeOf = ({ node, zone }: (typeof members)[number]) =>
+    [node && `node ${node}`, zone && `zone ${zone}`].filter(Boolean).join(", ");
+  const placeWidth = Math.max(...members.map((member) => placeOf(member).length));
+  const isLarge = members.length > mostListed;
+  const places = [...Map.groupBy(isLarge ? members : [], placeOf)].map(
+    ([place, own]) =>
+      `${(place || "no node").padEnd(placeWidth)}  ${own.filter((one) => one.ready).length} of ${plural(own.length, "member")} ready${own[0]?.problem ? `; ${own[0].problem}` : ""}`,
+  );
+  const listed = members.filter((member) => !isLarge || !member.ready || member.restarts > 0);
+  const lines = listed.slice(0, mostListed).map((member) => {
+    const { pod, ready: isReady, phase, restarts, connections, attributes, problem } = member;
     const state = isReady ? "ready" : `not ready (${phase})`;
     const parts = [
       state.padEnd(20),
       `restarts ${restarts}`.padEnd(12),
       ...(connections === null ? [] : [`connected to ${connections}`.padEnd(16)]),
-      attributes.peerId ?? "",
+      ...(placeWidth === 0 ? [] : [placeOf(member).padEnd(placeWidth)]),
+      ...[attributes.peerId, problem].flatMap((text) => text ?? []),
     ];
     return `${pod.padEnd(width)}  ${parts.join("  ")}`.trimEnd();
   });
-  return [`${ready} of ${members.length} members are ready`, ...lines].join("\n");
+  const more = listed.length > mostListed ? [`and ${listed.length - mostListed} more; --json lists all members`] : [];
+  return [`${ready} of ${members.length} members are ready`, ...places.sort(), ...lines, ...more].join("\n");
 }

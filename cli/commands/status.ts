@@ -1,6 +1,7 @@
-import type { CoreV1Api } from "@kubernetes/client-node";
+import { ApiException, type CoreV1Api } from "@kubernetes/client-node";
 import { z } from "zod";
 import { refusal } from "../../schema/errors.ts";
+import { sharedNodeText } from "../../schema/member-places.ts";
 import type { Endpoint } from "../../schema/run.ts";
 import { endpointSchema } from "../../schema/run.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
@@ -25,7 +26,13 @@ export const command = deployedCommand()
     const { namespace, members } = outputs.data;
     const api = coreApi(kubeConfigOf((await placeOf(stack)).connection));
     const pods = await api.listNamespacedPod({ namespace });
-    const statuses = memberStatuses(members, pods.items, await connections(api, namespace, members));
+    const { items: nodes } = await api.listNode().catch((error: unknown) => {
+      if (error instanceof ApiException && error.code === 403) return { items: [] }; // the pods still name their nodes
+      throw error;
+    });
+    const statuses = memberStatuses(members, pods.items, await connections(api, namespace, members), nodes);
+    const shared = sharedNodeText(statuses, nodes.length);
+    if (shared !== undefined) session.console.warn(shared);
     const ready = statuses.filter((member) => member.ready).length;
     session.console.result(statusText(statuses), { stack: stack.name, namespace, ready, members: statuses });
   });

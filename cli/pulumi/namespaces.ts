@@ -1,7 +1,9 @@
 import { AppsV1Api } from "@kubernetes/client-node";
 import type { TargetConnection } from "../../components/cluster-target.ts";
+import { RunFailure } from "../../schema/errors.ts";
 import { upgradedLabels } from "../../schema/member-pods.ts";
 import { answered, coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
+import { stuckPods, watchDeletion } from "./deletion-watch.ts";
 import { accessIn } from "./deployed-place.ts";
 import { namespacesToDelete } from "./stack-recovery.ts";
 
@@ -47,4 +49,29 @@ export async function beginDeletion(deployment: unknown): Promise<void> {
     ]);
   });
   await Promise.allSettled(deletions);
+}
+
+/**
+ * Runs the deletion of a stack, and names the pods and the node that it is waiting for.
+ *
+ * @throws RunFailure with these pods, if the deletion fails while they remain
+ */
+export async function explainDeletion(
+  deployment: unknown,
+  warn: (text: string) => void,
+  destroy: () => Promise<void>,
+): Promise<void> {
+  const access = accessIn(deployment);
+  if (access === undefined) return await destroy();
+  const names = namespacesToDelete(deployment).map(({ name }) => name);
+  const over = new AbortController();
+  const stuck = watchDeletion(stuckPods(coreApi(kubeConfigOf({ name: "", ...access })), names), warn, over.signal);
+  await destroy()
+    .finally(() => over.abort())
+    .catch(async (error: unknown) => {
+      const reasons = (await stuck).join("\n");
+      throw error instanceof RunFailure && reasons !== ""
+        ? new RunFailure(`${error.message}\nIt was ${reasons}.`)
+        : error;
+    });
 }

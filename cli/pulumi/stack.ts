@@ -10,7 +10,7 @@ import type { Console } from "../terminal/console.ts";
 import type { InterruptSignals } from "../terminal/interrupt.ts";
 import { restoreCheckpoint } from "./checkpoint.ts";
 import { accessIn, placeIn, withAccess } from "./deployed-place.ts";
-import { beginDeletion, hasUpgradedMembers, namespaceOn } from "./namespaces.ts";
+import { beginDeletion, explainDeletion, hasUpgradedMembers, namespaceOn } from "./namespaces.ts";
 import { type PulumiSettings, runPulumi } from "./pulumi-command.ts";
 import { explain, failureText } from "./pulumi-errors.ts";
 import { resourceTracker } from "./resource-tracker.ts";
@@ -199,9 +199,10 @@ export class ExperimentStack {
     }
     if (await this.#takeOver(signals)) await this.#refresh(signals);
     let deletion: Promise<void> | undefined;
-    await this.#change("destroy", signals, () => {
+    const onEvent = () => {
       deletion ??= beginDeletion(deployment); // with the first event, pulumi has locked the stack
-    });
+    };
+    await explainDeletion(deployment, this.#console.warn, () => this.#change("destroy", signals, onEvent));
     await deletion;
   }
 

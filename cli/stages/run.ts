@@ -7,6 +7,7 @@ import type { TargetConnection } from "../../components/cluster-target.ts";
 import { namespaceOf } from "../../components/names.ts";
 import { EnvironmentError, exitCodes, messageOf, RunFailure } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import type { NodeIncident } from "../../schema/node-incidents.ts";
 import type { RunStatus } from "../../schema/run.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { fileError, requireWritable } from "../../toolchain/file-errors.ts";
@@ -136,11 +137,16 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
     const deployed = deploy({ ...request, console: journal.console, connection }, loadStarted.signal);
 
     // Load.
-    const { completed, failure } = await superviseLoad(request, { conductor, journal, deployed, loadStarted });
+    const { completed, incidents, failure } = await superviseLoad(request, {
+      conductor,
+      journal,
+      deployed,
+      loadStarted,
+    });
 
     // Collect and judge while `pulumi up` finishes.
     journal.note({ doing: "collecting the results" });
-    const judged = collectAndJudge(request, conductor, completed);
+    const judged = collectAndJudge(request, conductor, completed, incidents);
     const [, deployment] = await Promise.allSettled([judged, deployed]);
     const outcome = await judged;
     if (deployment.status === "rejected" && deployment.reason !== failure) {
@@ -172,9 +178,14 @@ export async function resumeRun(request: RunRequest): Promise<RunOutcome | undef
   return outcome;
 }
 
-async function collectAndJudge(request: RunRequest, conductor: ConductorClient, completed: RunStatus) {
+async function collectAndJudge(
+  request: RunRequest,
+  conductor: ConductorClient,
+  completed: RunStatus,
+  incidents: readonly NodeIncident[] = [],
+) {
   try {
-    const folder = await collect(request, conductor, completed);
+    const folder = await collect(request, conductor, completed, incidents);
     const { judge } = await import("./judge/judge.ts"); // slow to load, and not needed earlier
     return await judge(folder);
   } catch (error) {

@@ -1,8 +1,10 @@
 import { styleText } from "node:util";
 import { type MemberHit, membersHit } from "../../analysis/metrics/links.ts";
 import { faultText } from "../../analysis/report/fault-text.ts";
-import { formatCount, formatMs, formatRate, plural } from "../../analysis/report/format.ts";
+import { formatCount, formatMs, formatRate, mostListed, plural } from "../../analysis/report/format.ts";
+import { nameSome } from "../../schema/errors.ts";
 import { faultTraits } from "../../schema/faults.ts";
+import { linksOf } from "../../schema/link-set.ts";
 import { endOfFault, type FaultEvidence, type RunSpec, type RunStatus, startOfFault } from "../../schema/run.ts";
 
 /** A run in progress; everything the conductor's status and the run's spec say about this moment. */
@@ -85,7 +87,7 @@ function liveWorker(worker: RunStatus["workers"][number], status: RunStatus, sin
 }
 
 function liveFault(fault: FaultEvidence, nowMs: number) {
-  const { index, kind, actedAtMs, plannedAtMs, applied, members, links = [] } = fault;
+  const { index, kind, actedAtMs, plannedAtMs, applied, members } = fault;
   const overdue = actedAtMs === null && nowMs > plannedAtMs + silentAfterMs;
   const acted = actedAtMs === null ? "planned" : endOfFault(fault) === null ? "under way" : "not applied";
   return {
@@ -95,7 +97,7 @@ function liveFault(fault: FaultEvidence, nowMs: number) {
     state: applied ? "proved" : overdue ? "not applied" : acted,
     inMs: (actedAtMs ?? plannedAtMs) - nowMs, // negative once it acts
     members: members.map(({ pod }) => pod),
-    links: links.length, // one way each
+    links: linksOf(fault)?.size ?? 0, // one way each
   } as const;
 }
 
@@ -109,12 +111,13 @@ function membersOf(status: RunStatus, spec: RunSpec) {
   const leaders = [...status.faults]
     .sort((a, b) => (a.actedAtMs ?? Infinity) - (b.actedAtMs ?? Infinity))
     .flatMap(({ leaderBefore, leaderAfter }) => [leaderBefore ?? [], leaderAfter ?? []].flat());
+  const notBack = (hits: readonly MemberHit[]) =>
+    new Set(hits.flatMap(({ pod, backAtMs }) => (backAtMs === null ? pod : [])));
+  const [stillGone, stillCutOff] = [notBack(gone), notBack(cutOff)];
+  const hit = new Set([...gone, ...cutOff].map(({ pod }) => pod));
   return pods.map((pod) => {
-    const isStill = (hits: readonly MemberHit[]): boolean =>
-      hits.some((hit) => hit.pod === pod && hit.backAtMs === null);
-    const wasHit = [...gone, ...cutOff].some((hit) => hit.pod === pod);
-    const calm = leaders.at(-1) === pod ? "leader" : wasHit ? "back" : "untouched";
-    return { pod, state: isStill(gone) ? "gone" : isStill(cutOff) ? "cut off" : calm } as const;
+    const calm = leaders.at(-1) === pod ? "leader" : hit.has(pod) ? "back" : "untouched";
+    return { pod, state: stillGone.has(pod) ? "gone" : stillCutOff.has(pod) ? "cut off" : calm } as const;
   });
 }
 
@@ -197,26 +200,32 @@ function workerLine(worker: LiveView["workers"][number], paint: Paint): string {
 
 const memberStyles = { gone: "red", "cut off": "red", leader: "bold", back: "green", untouched: "dim" } as const;
 
-/** Members side by side, as many a line as fit. */
+/** Members side by side, as many a line as fit. A large network is counted, and only its affected members are listed. */
 function memberLines({ members }: LiveView, width: number, paint: Paint): string[] {
   const cell = Math.max(...members.map(({ pod }) => pod.length), 4) + 12;
   const perLine = Math.max(1, Math.floor(width / cell));
-  const texts = members.map(({ pod, state }) => {
+  const isLarge = members.length > mostListed;
+  const shown = isLarge ? members.filter(({ state }) => state !== "untouched" && state !== "back") : members;
+  const counts = [...Map.groupBy(members, ({ state }) => state)].map(
+    ([state, own]) => `${formatCount(own.length)} ${state}`,
+  );
+  const texts = shown.map(({ pod, state }) => {
     const text = state === "untouched" ? pod : `${pod} ${state}`;
     return paint(memberStyles[state], text) + " ".repeat(Math.max(1, cell - text.length));
   });
-  return Array.from({ length: Math.ceil(texts.length / perLine) }, (_, line) =>
+  const lines = Array.from({ length: Math.ceil(texts.length / perLine) }, (_, line) =>
     texts
       .slice(line * perLine, (line + 1) * perLine)
       .join("")
       .trimEnd(),
   );
+  return isLarge ? [`members   ${counts.join(", ")}`, ...lines] : lines;
 }
 
 const faultStyles = { planned: "dim", "under way": "yellow", proved: "green", "not applied": "red" } as const;
 
 function faultLine({ index, what, state, inMs, members, links }: LiveView["faults"][number], paint: Paint): string {
   const when = inMs > 0 ? `in ${Math.ceil(inMs / 1000)} s` : `${Math.floor(-inMs / 1000)} s ago`;
-  const whom = links > 0 ? ` on ${plural(links, "link")}` : members.length > 0 ? ` of ${members.join(", ")}` : "";
+  const whom = links > 0 ? ` on ${plural(links, "link")}` : members.length > 0 ? ` of ${nameSome(members)}` : "";
   return `fault ${index + 1}   ${paint(faultStyles[state], state.padEnd(11))} ${what}${whom}, ${when}`;
 }

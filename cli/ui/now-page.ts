@@ -1,11 +1,20 @@
 import { figure } from "../../analysis/report/chart.ts";
 import { timeCharts } from "../../analysis/report/figures.ts";
-import { formatCount, formatMs, formatRate, formatTenths, plural, sentence } from "../../analysis/report/format.ts";
+import {
+  formatCount,
+  formatMs,
+  formatRate,
+  formatTenths,
+  mostListed,
+  plural,
+  sentence,
+} from "../../analysis/report/format.ts";
 import { type HeightSample, heightsChart } from "../../analysis/report/heights.ts";
 import { type Html, html, nothing, type Result, table } from "../../analysis/report/html.ts";
 import { linkRings } from "../../analysis/report/links.ts";
 import { partOf, topology, withParts } from "../../analysis/report/members.ts";
 import { headline, originOf } from "../../analysis/report/opening.ts";
+import { nameSome } from "../../schema/errors.ts";
 import type { RunSpec, RunStatus } from "../../schema/run.ts";
 import type { Summary } from "../../schema/summary.ts";
 import { type LiveView, liveView, smoothRates } from "../terminal/live.ts";
@@ -123,14 +132,22 @@ function charts(
   return html`${[...ofBlocks, ...timeCharts(points, course, happened, measureMs)].map(figure)}`;
 }
 
+/** The page is redrawn all the time, so it lists only a few pods of a large network. */
+const mostOutliers = 20;
+
 /** Members as the report draws them; before the load begins, the pods there are. */
 function members({ pods, spec, status }: Progress): Html {
   if (pods.length === 0) return html`<p class="note">No pods yet.</p>`;
   const faults = status?.faults ?? [];
   const measureFromMs = (status?.startAtMs ?? 0) + (spec?.phases.warmupMs ?? 0);
   const parts = withParts(spec?.endpoints ?? [], spec?.endpoints ?? [], faults, "leader");
-  const rows = pods.map(({ pod, image, isReady, phase, restarts }): (string | Result)[] => {
-    const part = parts.find((one) => one.pod === pod);
+  const partsByPod = new Map(parts.map((part) => [part.pod, part]));
+  const isLarge = pods.length > mostListed;
+  const listed = isLarge
+    ? pods.filter(({ isReady, restarts }) => !isReady || restarts > 0).slice(0, mostOutliers)
+    : pods;
+  const rows = listed.map(({ pod, image, isReady, phase, restarts }): (string | Result)[] => {
+    const part = partsByPod.get(pod);
     return [
       pod,
       part?.group ?? "",
@@ -141,10 +158,12 @@ function members({ pods, spec, status }: Progress): Html {
     ];
   });
   const ready = pods.filter(({ isReady }) => isReady).length;
+  const which = isLarge && rows.length > 0 ? `; up to ${mostOutliers} pods that are not ready or have restarted` : "";
+  const caption = `${ready} of ${plural(pods.length, "pod")} ready${which}`;
   const underWay = faults.filter(({ healedAtMs }) => healedAtMs === null);
   return html`${parts.length === 0 ? nothing : topology(parts, measureFromMs)}
 ${linkRings(underWay, spec?.endpoints ?? [], measureFromMs)}
-${table(`${ready} of ${plural(pods.length, "pod")} ready`, ["pod", "role", "state", "part", "version", "restarts:"], rows)}`;
+${rows.length === 0 ? html`<p>${caption}.</p>` : table(caption, ["pod", "role", "state", "part", "version", "restarts:"], rows)}`;
 }
 
 const faultStates = {
@@ -162,7 +181,7 @@ function faults({ status, spec }: Begun, view: LiveView): Html {
       `${index + 1}: ${what}`,
       { state: faultStates[state], text: state },
       formatTenths((actedAtMs ?? plannedAtMs) - measureFromMs),
-      links > 0 ? plural(links, "link") : pods.join(", "),
+      links > 0 ? plural(links, "link") : nameSome(pods),
     ];
   });
   return rows.length === 0

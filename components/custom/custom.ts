@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ExperimentOf } from "../../schema/experiment.ts";
 import type { PlannedUpgrade } from "../../schema/run.ts";
 import { type FileContent, isProgram } from "../../schema/systems/custom-files.ts";
-import { podVariables, portOf, secretsOf } from "../../schema/systems/custom-pods.ts";
+import { cpuLimitOf, podVariables, portOf, secretsOf } from "../../schema/systems/custom-pods.ts";
 import { versionsOf } from "../../schema/upgrades.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { addresses, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
@@ -13,6 +13,7 @@ import {
   dataVolume,
   memberPodOf,
   podNameVariable,
+  readinessPeriod,
   resources,
   restrictedPod,
   secretVariable,
@@ -27,6 +28,7 @@ import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
 import { endpointsOf, type GroupPlan, planGroups, planSetup, type Section } from "./custom-plan.ts";
+import { textsName, textVariables, withoutLongTexts } from "./long-texts.ts";
 import { createSetup, type GroupPod, ordinalVariable, startedName, withStart } from "./setup.ts";
 
 /**
@@ -59,10 +61,15 @@ export class CustomNetwork extends pulumi.ComponentResource {
         parent: this,
       });
     const startsTogether = setup !== undefined || experiment.network.chain !== undefined;
+    const versions = versionsOf(experiment).flatMap((section) => planGroups(section, namespace.name, String));
+    const texts = Object.assign({}, ...versions.map((group) => withoutLongTexts(group).texts));
+    const needed = [record, Object.keys(texts).length > 0 && program.configMap("texts", textsName, texts)];
+    const dependsOn = needed.flatMap((resource) => resource || []);
     const sets = groups.map((group, index) => {
-      const pod = groupPod(group, environmentOf(group, secrets), files[index]?.metadata.name ?? "");
+      const short = withoutLongTexts(group);
+      const pod = groupPod(short, environmentOf(short, secrets), files[index]?.metadata.name ?? "");
       const started = startsTogether ? withStart(pod, group, groups, setup, target) : pod;
-      return createGroup(program, group, started, target, record && { dependsOn: [record] });
+      return createGroup(program, group, started, target, { dependsOn });
     });
     const started = startsTogether
       ? [program.configMap("started", startedName, { started: "" }, { dependsOn: sets })]
@@ -104,7 +111,8 @@ export function customProgram(
   network: Section,
   { namespace, images }: ProgramPlace,
 ): PlannedUpgrade["program"] {
-  const [members] = planGroups(network, namespace, images) as [GroupPlan];
+  const [planned] = planGroups(network, namespace, images) as [GroupPlan];
+  const members = withoutLongTexts(planned);
   const { image, command = null, args = null } = members;
   return { image, command, args, env: [{ $patch: "replace" }, ...environmentOf(members, secretCopies(experiment))] };
 }
@@ -204,10 +212,11 @@ const userVariables = (env: GroupPlan["env"], secrets: Secrets) =>
     typeof value === "string" ? { name, value } : secretVariable(name, secrets.get(value.secret) ?? "", value.key),
   );
 
-const environmentOf = ({ env, domain }: GroupPlan, secrets: Secrets) => [
+const environmentOf = ({ env, domain, texts }: ReturnType<typeof withoutLongTexts>, secrets: Secrets) => [
   podNameVariable(podVariables.name),
   ordinalVariable,
   ...variables({ [podVariables.host]: `$(${podVariables.name}).${domain}` }),
+  ...textVariables(texts),
   ...userVariables(env, secrets),
 ];
 
@@ -221,12 +230,12 @@ function containerFor(group: GroupPlan, files: readonly MountedFile[], env: Envi
     ...(args === undefined ? {} : { args }),
     env,
     ports: [...containerPorts(ports), ...overUdp(containerPorts(group.udpPorts))],
-    resources: resources(group.cpu, group.memory),
+    resources: resources(group.cpu, group.memory, cpuLimitOf(group)),
     // A group with only UDP ports is ready as soon as its program runs.
     ...(port !== undefined && {
       readinessProbe: {
         ...(ready === undefined ? { tcpSocket: { port } } : { httpGet: { path: ready.get, port } }),
-        periodSeconds: 1,
+        periodSeconds: readinessPeriod(group.replicas),
         timeoutSeconds: 2,
       },
     }),

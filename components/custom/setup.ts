@@ -8,7 +8,7 @@ import {
   setupRecordName,
   setupSecrets,
 } from "../../schema/setup.ts";
-import { podVariables } from "../../schema/systems/custom-pods.ts";
+import { cpuLimitOf, podVariables } from "../../schema/systems/custom-pods.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { toApiServer } from "../kubernetes/network-policy.ts";
 import { containerOf, dataVolume, podOf, readOnly } from "../kubernetes/pod.ts";
@@ -106,7 +106,7 @@ export function createSetup(
         ...container,
         name: setupName,
         command,
-        resources: briefly(members.cpu * 2, Math.max(members.memory, 256 * 2 ** 20)),
+        resources: briefly(cpuLimitOf(members), Math.max(members.memory, 256 * 2 ** 20)),
         volumeMounts: [...container.volumeMounts, result.mount],
         terminationMessagePolicy: "FallbackToLogsOnError", // plain `pulumi up` prints this message
       },

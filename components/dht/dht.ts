@@ -12,6 +12,7 @@ import {
   nodeNameVariable,
   podNameVariable,
   podOf,
+  readinessPeriod,
   readOnly,
   resources,
   secretVariable,
@@ -174,6 +175,7 @@ function memberPod(
     ports: containerPorts(ports),
     resources: resources(network.cpu, memory, Math.max(1, network.cpu)),
     ...httpProbes,
+    readinessProbe: { ...httpProbes.readinessProbe, periodSeconds: readinessPeriod(fleet?.count ?? 1) },
     volumeMounts: readOnly({ identity: keyPath }),
   });
   return memberPodOf(

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ClusterTarget } from "../cluster-target.ts";
@@ -62,6 +63,14 @@ export function denyAll(
   );
 }
 
+/**
+ * True for peers that include every address. Such a rule must name no peers at all: with Cilium, an `ipBlock` never matches a pod or a
+ * node, and therefore neither the API server of a self-hosted cluster nor the proxy pods of GKE.
+ */
+const isAnyone = (peers: Rule["from"]): peers is undefined =>
+  peers === undefined ||
+  (Array.isArray(peers) && peers.some((peer) => isDeepStrictEqual(peer, addresses("0.0.0.0/0"))));
+
 /** Exactly the traffic named, for the pods selected. */
 export function allow(
   name: string,
@@ -75,8 +84,8 @@ export function allow(
       spec: {
         podSelector: { matchLabels: traffic.selector },
         policyTypes: ["Ingress", "Egress"],
-        ingress: [...traffic.ingress],
-        egress: [...traffic.egress],
+        ingress: traffic.ingress.map(({ from, ...rule }) => (isAnyone(from) ? rule : { ...rule, from })),
+        egress: traffic.egress.map(({ to, ...rule }) => (isAnyone(to) ? rule : { ...rule, to })),
       },
     },
     opts,

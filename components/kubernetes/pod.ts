@@ -59,7 +59,8 @@ const shellContainer = (target: ClusterTarget): Container =>
     name: podShell.container,
     image: target.images("shell"),
     command: ["/bin/busybox", "sleep", "infinity"],
-    resources: { requests: { cpu: "1m", memory: "8Mi" }, limits: { cpu: "500m", memory: "8Mi" } },
+    // CRI-O with runc refuses a limit below 12 MiB.
+    resources: { requests: { cpu: "1m", memory: "8Mi" }, limits: { cpu: "500m", memory: "16Mi" } },
   });
 
 /** Environment variables, in the order given. */
@@ -110,24 +111,6 @@ export function spreadOverNodes(
   ];
 }
 
-/**
- * Has every pod below a component run on nodes that fit one of the terms. No terms, no bounds.
- *
- * @returns for `transformations` of the component's options
- */
-export function onNodes(
-  nodeSelectorTerms: k8s.types.input.core.v1.NodeSelectorTerm[],
-): pulumi.ResourceTransformation[] {
-  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
-  const place: pulumi.ResourceTransformation = ({ props, opts }) => {
-    const { template } = props.spec ?? {};
-    if (template?.spec?.containers === undefined) return undefined;
-    const spec = { ...props.spec, template: { ...template, spec: { ...template.spec, affinity } } };
-    return { props: { ...props, spec }, opts };
-  };
-  return nodeSelectorTerms.length === 0 ? [] : [place];
-}
-
 /** Name of the volume that a program keeps its data on, in its pod and as a claim template. */
 export const dataVolume = "data";
 
@@ -163,6 +146,9 @@ export const httpProbes = {
     failureThreshold: 30,
   },
 };
+
+/** Returns the period of readiness probes in seconds. Probing hundreds of members every second would take much of a node's CPU. */
+export const readinessPeriod = (members: number): number => (members <= 100 ? 1 : 10);
 
 /** The pod's own name, for an environment variable. */
 export const podNameVariable = (name: string) => ({ name, valueFrom: { fieldRef: { fieldPath: "metadata.name" } } });

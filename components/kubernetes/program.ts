@@ -140,7 +140,9 @@ export class Program {
     };
     const annotations = { ...awaitedRollout, ...(isScaled && { [patched]: "true" }) };
     const metadata = { ...this.metadata(name), annotations };
-    return new k8s.apps.v1.StatefulSet(this.#name(resource), { metadata, spec }, this.#opts(opts));
+    const limit = `${600 + 2 * members.replicas}s`; // Pulumi's ten minutes are not enough for hundreds of pods
+    const patience = members.replicas > 100 && { customTimeouts: { create: limit, update: limit, delete: limit } };
+    return new k8s.apps.v1.StatefulSet(this.#name(resource), { metadata, spec }, { ...this.#opts(opts), ...patience });
   }
 
   /** Pods that are all alike. */
@@ -154,10 +156,12 @@ export class Program {
     return new k8s.apps.v1.Deployment(this.#name(resource), { metadata: this.metadata(name), spec }, this.#opts(opts));
   }
 
-  /** One pod on each node. */
+  /** One pod on each node. Pulumi does not wait for them, because a node that is full or down never gets one. */
   onEachNode(resource: string, name: string, pod: PodSpec, opts?: Options): k8s.apps.v1.DaemonSet {
     const { selector, template } = this.#pods({ replicas: 1, pod });
-    const args = { metadata: this.metadata(name), spec: { selector, template } };
+    const updateStrategy = { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "100%" } };
+    const metadata = { ...this.metadata(name), annotations: notAwaited };
+    const args = { metadata, spec: { selector, template, updateStrategy } };
     return new k8s.apps.v1.DaemonSet(this.#name(resource), args, this.#opts(opts));
   }
 

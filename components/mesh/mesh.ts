@@ -30,7 +30,7 @@ const mebi = 2 ** 20;
  *
  * It creates: a StatefulSet of peers and a Deployment of one coordinator, their headless Services, a PodDisruptionBudget and
  * NetworkPolicies; seven objects for any number of peers, and a copy of the Secret that the section names. Cost: per peer
- * the CPU and memory of the experiment's `network` section; 0.01 cores and 32 MiB for the coordinator.
+ * the CPU and memory of the experiment's `network` section; 0.01 cores and 32 MiB per 200 peers for the coordinator.
  *
  * ```ts
  * const network = new MeshNetwork("network", {experiment, target, namespace, rootSecret, callers: [driverLabels],
@@ -60,8 +60,8 @@ export class MeshNetwork extends pulumi.ComponentResource {
       ports: containerPorts(ports),
       ...mounts,
       ...httpProbes,
-      // 20 probes a second at most: a hundred would take a fifth of a core from the peers, and as much from the node.
-      readinessProbe: { ...httpProbes.readinessProbe, periodSeconds: Math.ceil(network.peers / 20) },
+      // 20 probes a second at most on one node: a hundred would take a fifth of a core from the peers, and as much from the node.
+      readinessProbe: { ...httpProbes.readinessProbe, periodSeconds: Math.min(10, Math.ceil(network.peers / 20)) },
     });
 
     coordinator.service("service", coordinatorName, headlessPorts);
@@ -77,7 +77,12 @@ export class MeshNetwork extends pulumi.ComponentResource {
       pod: podOf({
         terminationGracePeriodSeconds: 5,
         ...volumes,
-        containers: [containerOf({ ...container("coordinator", graph), resources: resources(0.01, 32 * mebi, 1) })],
+        containers: [
+          containerOf({
+            ...container("coordinator", graph),
+            resources: resources(0.01, 32 * Math.ceil(network.peers / 200) * mebi, 1),
+          }),
+        ],
       }),
     });
     const members = peers.members("peers", peerSet, {

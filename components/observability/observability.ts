@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { hasCollector } from "../../schema/observe.ts";
 import { notAwaited } from "../kubernetes/await.ts";
+import { grantInCluster } from "../kubernetes/cluster-role.ts";
 import { labelsOf } from "../kubernetes/labels.ts";
 import { allow, type PodTraffic, pods, tcp } from "../kubernetes/network-policy.ts";
 import type { NetworkHandle, ScrapeTarget } from "../network-handle.ts";
@@ -152,14 +153,11 @@ function grant(
   account: pulumi.Output<string>,
 ): pulumi.Resource {
   const metadata = { name: `${namespace.name}-${right}`, labels: prometheusLabels(experiment) };
-  const role = new k8s.rbac.v1.ClusterRole(`${name}-${right}`, { metadata, rules: [rule] }, { parent });
-  return new k8s.rbac.v1.ClusterRoleBinding(
-    `${name}-${right}-binding`,
-    {
-      metadata,
-      roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role.metadata.name },
-      subjects: [{ kind: "ServiceAccount", name: account, namespace: namespace.created }],
-    },
+  return grantInCluster(
+    `${name}-${right}`,
+    metadata,
+    rule,
+    { name: account, namespace: namespace.created },
     { parent },
   );
 }

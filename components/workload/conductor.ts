@@ -5,6 +5,7 @@ import { holdName } from "../../schema/run.ts";
 import { dataRecordName } from "../../schema/upgrades.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { replacedOnChange } from "../kubernetes/await.ts";
+import { grantInCluster } from "../kubernetes/cluster-role.ts";
 import { conductorKey } from "../kubernetes/identity.ts";
 import { selectorOf } from "../kubernetes/labels.ts";
 import type { NamespaceHandle } from "../kubernetes/namespace.ts";
@@ -34,7 +35,7 @@ export interface ConductorArgs {
   readonly target: ClusterTarget;
   /** Network whose members it talks to: it asks them for their roles, and changes how many there are. */
   readonly network: NetworkHandle;
-  /** Number of members: it needs more CPU to watch many. */
+  /** Number of members: it needs more CPU and memory to watch many. */
   readonly members: number;
   /** The stack's root secret, 32 bytes in hex. */
   readonly rootSecret: pulumi.Output<string>;
@@ -46,6 +47,8 @@ export interface ConductorArgs {
   readonly holds?: boolean;
   /** It gives members another version. @default false */
   readonly upgrades?: boolean;
+  /** It reads the zone labels of the nodes, which needs a ClusterRole. @default false */
+  readonly readsNodes?: boolean;
 }
 
 const keyPath = "/run/orrery/conductor";
@@ -61,7 +64,7 @@ export const conductorSelector = (experiment: string) =>
  *
  * It creates: a Deployment of one pod with a volume, its Service and Secret, a ServiceAccount that may read, watch,
  * change and delete pods of its own namespace and run commands in them, and two NetworkPolicies. Nine objects. Cost: 0.05
- * cores for each 20 members, 192 MiB, a volume of 1 GiB.
+ * cores for each 20 members, 192 MiB, a volume of 1 GiB. Beyond 100 members, each hundred adds 0.05 cores and 75 MiB.
  *
  * ```ts
  * const args = {experiment: "kv", namespace, target, network, members: 3, rootSecret};
@@ -111,6 +114,15 @@ export class Conductor extends pulumi.ComponentResource {
       ...(args.keepsLogs === true ? [{ apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }] : []),
     ];
     const binding = grant(name, program.metadata(conductorName), rules, this.account, { parent: this });
+    const nodeRights = args.readsNodes
+      ? grantInCluster(
+          `${name}-zones`,
+          { name: `${args.namespace.name}-zones`, labels: program.labels },
+          { apiGroups: [""], resources: ["nodes"], verbs: ["list"] },
+          { name: this.account, namespace: args.namespace.created },
+          { parent: this },
+        )
+      : [];
     const volume = new k8s.core.v1.PersistentVolumeClaim(
       `${name}-results`,
       { metadata: program.metadata(`${conductorName}-results`), spec: claimSpec("1Gi", args.target.storageClass) },
@@ -147,7 +159,7 @@ export class Conductor extends pulumi.ComponentResource {
           ],
         }),
       },
-      { dependsOn: [binding, policy], ...replacedOnChange },
+      { dependsOn: [binding, policy, nodeRights].flat(), ...replacedOnChange },
     );
     this.scrapeTarget = {
       selector: program.selector,
@@ -209,6 +221,11 @@ export function grant(
 export const driverSelector = (experiment: string) =>
   selectorOf({ instance: experiment, name: "driver", component: "workload" });
 
+function conductorResources(members: number) {
+  const [few, more] = [Math.min(members, 100), Math.max(0, members - 100)];
+  return resources(0.05 * (Math.ceil(few / 20) + Math.ceil(more / 100)), (192 + Math.ceil(0.75 * more)) * 2 ** 20, 1);
+}
+
 const container = ({ target, namespace, members, network }: ConductorArgs): k8s.types.input.core.v1.Container =>
   containerOf({
     name: conductorName,
@@ -226,7 +243,7 @@ const container = ({ target, namespace, members, network }: ConductorArgs): k8s.
       nodeNameVariable("NODE_NAME"),
     ],
     ports: containerPorts({ http: conductorPort }),
-    resources: resources(0.05 * Math.ceil(members / 20), 192 * 2 ** 20, 1),
+    resources: conductorResources(members),
     ...httpProbes,
     volumeMounts: [
       { name: "results", mountPath: dataPath },

@@ -27,6 +27,8 @@ export interface FaultAgentsArgs {
   readonly target: ClusterTarget;
   readonly conductor: Conductor;
   readonly network: NetworkHandle;
+  /** Number of members: an agent keeps a record for each link to a pod of its node. @default 0 */
+  readonly members?: number;
   /** The agents remount volumes or change memory limits, which requires a privileged container. @default false */
   readonly changesNodes?: boolean;
 }
@@ -76,7 +78,7 @@ export function allowProbes(
  * run in a separate namespace, accept requests only from the conductor, and have no access to the API server.
  *
  * It creates: a Namespace, a DaemonSet, its Service and Secret, and NetworkPolicies for them and for their probes. Eight
- * objects. Cost: 0.1 cores and 64 MiB a node.
+ * objects. Cost: 0.1 cores and 64 MiB a node, or 0.25 cores and 256 MiB for more than 100 members.
  *
  * ```ts
  * new FaultAgents("link-agents", {experiment: "kv", namespace: "orrery-kv", target, conductor, network}, {parent});
@@ -103,9 +105,14 @@ export class FaultAgents extends pulumi.ComponentResource implements LinkChanger
     });
     const callers = podsOf(args.namespace, conductorSelector(experiment));
     const policy = program.allow("traffic", { ingress: [{ from: [callers], ports: tcp(agentPort) }], egress: [] });
-    const agents = program.onEachNode("", agentName, agentPod(target, secret.metadata.name, args.changesNodes), {
-      dependsOn: [policy],
-    });
+    const agents = program.onEachNode(
+      "",
+      agentName,
+      agentPod(target, secret.metadata.name, args.changesNodes, args.members),
+      {
+        dependsOn: [policy],
+      },
+    );
     conductor.allow("to-link-agents", [{ to: [podsOf(place, program.selector)], ports: tcp(agentPort) }]);
     const probes = allowProbes(name, network, labels, [], { parent: this });
     this.address = { host: `${agentName}.${place}.svc.cluster.local`, port: agentPort };
@@ -138,9 +145,12 @@ const agentPod = (
   target: Pick<ClusterTarget, "images">,
   secret: pulumi.Input<string>,
   changesNodes = false,
+  members = 0,
 ): k8s.types.input.core.v1.PodSpec =>
   podOf({
     hostPID: true,
+    // A node keeps its members when it gets such a taint, so it must still get an agent.
+    tolerations: [{ operator: "Exists", effect: "NoSchedule" }],
     securityContext: { seccompProfile: { type: "RuntimeDefault" } },
     terminationGracePeriodSeconds: 5,
     containers: [
@@ -159,7 +169,7 @@ const agentPod = (
             : { capabilities: { drop: ["ALL"], add: ["NET_ADMIN", "SYS_ADMIN", "SYS_PTRACE"] } }),
         },
         readinessProbe: { tcpSocket: { port: "control" }, periodSeconds: 1 },
-        resources: resources(0.1, 64 * 2 ** 20, 2),
+        resources: members <= 100 ? resources(0.1, 64 * 2 ** 20, 2) : resources(0.25, 256 * 2 ** 20, 2),
         volumeMounts: readOnly({ token: tokenPath }),
       }),
     ],

@@ -18,6 +18,8 @@ const secondBytes = 300;
 /** A transaction that is looked up in blocks, in the heap; and the rows about one member's blocks in a second. */
 const transactionBytes = 400;
 const watchedBytes = 400;
+/** The connections to a member, and what a member reports after the load. The least memory covers 200 members. */
+const memberBytes = 0.5 * mebibyte;
 /** Values on their way at a time, and their copies; workloads/kv/connector.ts keeps to it. */
 const mostValueBytes = 96 * mebibyte;
 /** The heap needs this much more than what is in it, or collecting garbage takes over. */
@@ -42,7 +44,8 @@ export function driverMemory({ network, workload }: Experiment): { readonly cont
   const values =
     "valueSize" in parameters ? Math.min(mostValueBytes, 2 * count * averageSize(parameters.valueSize)) : 0;
   const blocks = hasBlocks ? written * transactionBytes + seconds * members(network) * watchedBytes : 0;
-  const heap = heapSlack * (keys * keyBytes + seconds * weights.length * secondBytes + blocks);
+  const crowd = Math.max(0, members(network) - 200) * memberBytes;
+  const heap = heapSlack * (keys * keyBytes + seconds * weights.length * secondBytes + blocks + crowd);
   const container = Math.max(leastBytes, baseBytes + count * operationBytes + values + heap);
   return { container: Math.ceil(container / mebibyte) * mebibyte, heap: Math.ceil(heap / mebibyte) * mebibyte };
 }

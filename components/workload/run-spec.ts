@@ -10,6 +10,7 @@ import { planProfile } from "../../schema/link-profiles.ts";
 import { keepsLogs, logLimitBytes } from "../../schema/log-lines.ts";
 import type { Resizable } from "../../schema/members.ts";
 import { expressionsOf } from "../../schema/observe.ts";
+import { withDeclaredZones } from "../../schema/placement.ts";
 import {
   type Endpoint,
   type PlannedFault,
@@ -40,7 +41,8 @@ export interface RunPlace {
 }
 
 /** Writes the specification of one run, which drivers and conductor read. */
-export function planRun(experiment: Experiment, run: string, place: RunPlace): RunSpec {
+export function planRun(written: Experiment, run: string, place: RunPlace): RunSpec {
+  const experiment = withDeclaredZones(written, systemOf(written.network).members(written.network));
   const { workload, actions } = experiment;
   const faults = experiment.faults.flatMap((fault) => occurrences(fault).map(inTurn));
   const checkers = addedCheckersOf(systemOf(experiment.network)).map(({ name }) => name);
@@ -207,14 +209,13 @@ type MemberFault = Extract<Experiment["faults"][number], { readonly target: unkn
 function planTarget(target: MemberFault["target"], index: number, { network, seed, faults }: Experiment) {
   if (!("share" in target)) return { ...target };
   const members = systemOf(network).members(network);
-  const named = faults.flatMap((fault) =>
-    "target" in fault && "ordinals" in fault.target ? fault.target.ordinals : [],
+  const named = new Set(
+    faults.flatMap((fault) => ("target" in fault && "ordinals" in fault.target ? fault.target.ordinals : [])),
   );
   const order = (ordinal: number): string =>
-    `${named.includes(ordinal) ? 1 : 0} ${createHash("sha256").update(`${seed} ${index} ${ordinal}`).digest("hex")}`;
-  const shuffled = Array.from({ length: members }, (_, ordinal) => ordinal).sort((one, other) =>
-    order(one) < order(other) ? -1 : 1,
-  );
+    `${named.has(ordinal) ? 1 : 0} ${createHash("sha256").update(`${seed} ${index} ${ordinal}`).digest("hex")}`;
+  const keys = Array.from({ length: members }, (_, ordinal) => order(ordinal));
+  const shuffled = [...keys.keys()].sort((one, other) => ((keys[one] ?? "") < (keys[other] ?? "") ? -1 : 1));
   return { ordinals: shuffled.slice(0, countOfShare(target.share, members)).sort((one, other) => one - other) };
 }
 

@@ -141,9 +141,22 @@ function specDocument(args: WorkloadRunArgs): pulumi.Output<string> {
           ? undefined
           : { endpoint, sampleRatio: telemetry.sampleRatio },
     };
-    return `${JSON.stringify(planRun(args.experiment, args.run, place), null, 2)}\n`;
+    const spec = planRun(args.experiment, args.run, place);
+    const text = [2, 0].map((indent) => `${JSON.stringify(spec, null, indent)}\n`).find(fitsConfigMap);
+    if (text !== undefined) return text;
+    const rule = "the specification of the run exceeds the 1 MiB of a ConfigMap.";
+    throw new ConfigError(
+      "run",
+      "faults",
+      spec.faults.length,
+      rule,
+      "Use fewer faults or repetitions, or fewer members in each.",
+    );
   });
 }
+
+/** Leaves room for the object's metadata. */
+const fitsConfigMap = (text: string): boolean => Buffer.byteLength(text) <= 2 ** 20 - 4_096;
 
 interface Parts {
   readonly spec: k8s.core.v1.ConfigMap;

@@ -116,9 +116,13 @@ export const podFields = {
       description: "A persistent volume for each member; without one, data is lost when the pod is deleted.",
       examples: [{ path: "/data" }],
     }),
-  cpu: cpuSchema({ min: "10m", max: "64" })
-    .prefault("250m")
-    .meta({ description: "CPU request of each member; the limit is twice the request." }),
+  cpu: cpuSchema({ min: "1m", max: "64" }).prefault("250m").meta({ description: "CPU request of each member." }),
+  cpuLimit: cpuSchema({ min: "20m", max: "128" })
+    .optional()
+    .meta({
+      description: "CPU limit of each member. Default: twice the request, and at least 20m.",
+      examples: ["1"],
+    }),
   memory: sizeSchema({ min: "8Mi", max: "256Gi" })
     .prefault("256Mi")
     .meta({ description: "Memory request and limit of each member." }),
@@ -159,6 +163,9 @@ export const podFields = {
       examples: [{ port: "http", path: "/metrics" }],
     }),
 };
+
+export const cpuLimitOf = ({ cpu, cpuLimit }: Pick<PodSection, "cpu" | "cpuLimit">): number =>
+  cpuLimit ?? Math.max(0.02, 2 * cpu);
 
 /** Returns the numbers of the ports that use a protocol, by name. */
 export const portsFor = (protocol: "TCP" | "UDP", ports: PodSection["ports"]): Record<string, number> =>

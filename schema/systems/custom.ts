@@ -2,12 +2,14 @@ import { z } from "zod";
 import { usualFaults, volumeFaults } from "../faults.ts";
 import type { Finding } from "../fixes.ts";
 import { networkLinks } from "../link-profiles.ts";
+import { mostPods } from "../member-pods.ts";
 import { upgradeWith } from "../upgrades.ts";
 import { weightsSchema } from "../validators.ts";
 import { valueSizeSchema } from "../value-sizes.ts";
 import { chainRequestsIn, chainSchema } from "./custom-chain.ts";
 import { fileWarnings, sizeProblems } from "./custom-files.ts";
 import {
+  cpuLimitOf,
   environment,
   image,
   madeImage,
@@ -29,7 +31,7 @@ const operationName = z.string().regex(/^[a-z][a-z0-9_]{0,31}$/, {
 const groupName = z.string().regex(/^(?!member$)[a-z]([a-z0-9-]{0,28}[a-z0-9])?$/, {
   error: "a name is lower-case letters, digits and dashes, begins with a letter, and is not member",
 });
-const replicas = z.int().min(1).max(100).default(1).meta({ description: "Pods.", unit: "pods" });
+const replicas = z.int().min(1).max(mostPods).default(1).meta({ description: "Pods.", unit: "pods" });
 
 const network = z
   .strictObject({
@@ -158,7 +160,7 @@ export const custom = defineSystem({
   members: podCount,
   holders: (section) =>
     section.role === undefined ? { member: podCount(section) } : { leader: 1, follower: podCount(section) - 1 },
-  cpuLimit: ({ cpu }) => cpu * 2,
+  cpuLimit: cpuLimitOf,
   secrets: (section) => secretsOf([section, ...Object.values(section.groups)]),
   images: ({ image, groups }) => [
     ...new Set(
@@ -174,6 +176,13 @@ export const custom = defineSystem({
     ...twinProblems(section),
     ...setupProblems(section, podsIn(section)),
     ...podsIn(section).flatMap(([place, { files }]) => sizeProblems(`${place}.files`, files)),
+    ...podsIn(section)
+      .filter(([, pods]) => cpuLimitOf(pods) < pods.cpu)
+      .map(([place]) => ({
+        path: `${place}.cpuLimit`,
+        rule: "the limit is below the request in `cpu`.",
+        fix: { [`${place}.cpuLimit`]: null },
+      })),
   ],
   warnings: (section) => [
     ...podsIn(section).flatMap(([place, pods]) => [

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { usualFaults } from "../faults.ts";
 import { type Finding, found, orLess, orMore } from "../fixes.ts";
 import { networkLinks } from "../link-profiles.ts";
+import { mostPods } from "../member-pods.ts";
 import { cpuSchema, durationSchema, sizeSchema } from "../units.ts";
 import { dhtTables } from "./dht-tables.ts";
 import { defineSystem, type Load, nodeSelectorTerms } from "./system.ts";
@@ -17,7 +18,7 @@ const fleet = z.strictObject({
     .string()
     .regex(/^[a-z]([a-z0-9-]{0,18}[a-z0-9])?$/, "is not a name of up to 20 lower-case letters, digits and hyphens")
     .meta({ description: "Name of the fleet, used in results and pod names.", examples: ["default"] }),
-  count: z.int().min(1).max(100).meta({ description: "Number of members in the fleet.", unit: "pods" }),
+  count: z.int().min(1).max(mostPods).meta({ description: "Number of members in the fleet.", unit: "pods" }),
   client: z.enum(clients).default("default").meta({
     description:
       "How the fleet's members publish and look up records: the standard client; optimistic provide, which does not wait for the last peers; the accelerated client, which knows every peer; or js-libp2p instead of go-libp2p, which gets at least 192Mi of memory.",
@@ -182,6 +183,16 @@ function networkProblems({ fleets, bucketSize }: Section): Finding[] {
       path: "network.fleets",
       rule: `two fleets are named ${names[twice]}.`,
       fix: { [`network.fleets[${twice}].name`]: `${names[twice]}-${twice}` },
+    },
+    members > mostPods && {
+      path: "network.fleets",
+      rule: `the fleets have ${members} members together, and the limit is ${mostPods}.`,
+      fix: Object.fromEntries(
+        fleets.map(({ count }, index) => [
+          `network.fleets[${index}].count`,
+          Math.min(count, Math.floor(mostPods / fleets.length)),
+        ]),
+      ),
     },
     members < 2 && {
       path: "network.fleets",

@@ -2,14 +2,18 @@ import { z } from "zod";
 import { usualFaults } from "../faults.ts";
 import { type Finding, found, orMore } from "../fixes.ts";
 import { networkLinks } from "../link-profiles.ts";
+import { mostPods } from "../member-pods.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
 import { defineSystem, type Load, nodeSelectorTerms, secretPath } from "./system.ts";
 
 /** Ways to connect peers, see nodes/mesh/src/graph.rs. */
 const graphs = ["full", "ring", "star", "tree", "random", "local"] as const;
 
-/** Most that two cores can carry; with more updates a second, peers wait for the machine, not for the network. */
-const mostUpdatesPerSecond = 60_000;
+/**
+ * Two cores carry 60,000 updates per second; with more, peers wait for the machine and not for the network. More than 200 peers need
+ * more than one machine, so their limit grows with them.
+ */
+const mostUpdatesPerSecond = (peers: number): number => 300 * Math.max(200, peers);
 
 /** A mesh of peers that share one document and pass its changes on to their neighbours. */
 export const mesh = defineSystem({
@@ -57,7 +61,7 @@ export const mesh = defineSystem({
       peers: z
         .int()
         .min(2)
-        .max(200)
+        .max(mostPods)
         .default(20)
         .meta({ description: "Number of peers that share the document.", unit: "pods" }),
       graph: z.enum(graphs).default("random").meta({
@@ -177,13 +181,14 @@ function trafficProblems(network: Shape, { parameters: { interval } }: Load<{ re
   const { graph, peers } = network;
   const perWrite = 2 * linksOf(network) - peers + 1;
   const perSecond = Math.round((peers * perWrite * 1000) / interval);
-  if (perSecond <= mostUpdatesPerSecond) return [];
+  const most = mostUpdatesPerSecond(peers);
+  if (perSecond <= most) return [];
   return [
     {
       path: "workload.parameters.interval",
       rule: `with ${graph} connections between ${peers} peers, ${perSecond} updates per second would be forwarded.`,
       fix: [
-        { "workload.parameters.interval": orMore(`${Math.ceil((peers * perWrite * 1000) / mostUpdatesPerSecond)}ms`) },
+        { "workload.parameters.interval": orMore(`${Math.ceil((peers * perWrite * 1000) / most)}ms`) },
         ...(graph === "tree" ? [] : [{ "network.graph": "tree" }]),
       ],
     },

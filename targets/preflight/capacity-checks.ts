@@ -11,13 +11,19 @@ const rounding = 1e-9; // sums of tenths of a core
  * quotas of a namespace are Kubernetes' business: it says so within seconds after the start.
  *
  * @param where Options that lead a command to this cluster, each after a space
+ * @param autoscales The cluster adds nodes on demand, so a lack of capacity is only a warning
  */
-export function capacityChecks(needs: Needs, room: FreeCapacity, where = ""): Check[] {
+export function capacityChecks(needs: Needs, room: FreeCapacity, where = "", autoscales = false): Check[] {
+  const mayGrow = (found: Check): Check =>
+    autoscales && found.status === "fail"
+      ? { ...found, status: "warn", fix: "The cluster's autoscaler must add nodes, or the deployment times out." }
+      : found;
   return [
     versionCheck(room),
     permissionCheck(room),
-    roomCheck(needs, room, where),
+    mayGrow(roomCheck(needs, room, where)),
     storageCheck(needs, room),
+    ...attachmentChecks(needs, room).map(mayGrow),
     imageCheck(needs, room),
   ];
 }
@@ -45,7 +51,8 @@ function roomCheck({ pods }: Needs, room: FreeCapacity, where: string): Check {
   const needed = `${pods.length} pods with ${amountsText(asked, Math.ceil)}${fits ? "" : largestOf(pods, asked.memory > room.memory ? "memory" : "cpu")}`;
   const held = room.holders.map((one) => `${one.experiment} holds ${amountsText(one, Math.ceil)}`);
   const destroy = room.holders.map(({ experiment }) => `\`npx orrery destroy ${experiment}${where}\``).join(" or ");
-  const fix = "Request fewer resources (replicas, workers, cpu, memory in the experiment), or use a larger cluster.";
+  const fix =
+    "Request fewer resources (replicas, workers, cpu, memory in the experiment), or use a larger cluster. If it adds nodes on demand, pass --target-option autoscaling=true with --context.";
   return check(
     "room",
     fits,
@@ -75,6 +82,19 @@ function storageCheck({ volumes, storageClasses }: Needs, room: FreeCapacity): C
     `${volumes.length} volumes, ${mebibytes(sum(volumes), Math.ceil)}`,
     "Give the cluster a StorageClass with a provisioner, and mark one as the default.",
   );
+}
+
+/** A cloud attaches a limited number of volumes to a node, often fewer than the node can run pods. */
+function attachmentChecks({ volumes, storageClasses }: Needs, room: FreeCapacity): Check[] {
+  const used = room.storageClasses.filter(
+    ({ name, isDefault }) => storageClasses.includes(name) || (isDefault && storageClasses.includes("")),
+  );
+  return used.flatMap(({ name, attachments }) => {
+    if (attachments === undefined) return [];
+    const found = `the nodes can attach ${attachments} more volumes of the StorageClass ${name}`;
+    const fix = "Use fewer members or more nodes, or members without a volume.";
+    return check("volume attachments", volumes.length <= attachments, found, `${volumes.length} volumes`, fix);
+  });
 }
 
 /** Images of ours are loaded by `up` and `run`; those of registries are pulled. Neither stands in the way. */

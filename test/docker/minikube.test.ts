@@ -16,11 +16,13 @@ describe("minikube", () => {
   const minikube = (...args: string[]) => place.inside([...args, `--profile=${profile}`], place.tools.path("minikube"));
 
   beforeAll(async () => {
-    place = await makeWorkplace("minikube-trial", ["minikube", "kubernetes", "kubectl"], (made) => ({
-      MINIKUBE_HOME: made.folder,
-      KUBECONFIG: join(made.folder, "kubeconfig"),
-      ...(made.engine.isPrivate ? withoutRegistry(made.tools) : {}),
-    }));
+    place = await makeWorkplace("minikube-trial", ["minikube", "kubernetes", "kubectl"], {
+      variables: (made) => ({
+        MINIKUBE_HOME: made.folder,
+        KUBECONFIG: join(made.folder, "kubeconfig"),
+        ...(made.engine.isPrivate ? withoutRegistry(made.tools) : {}),
+      }),
+    });
     if (place.engine.isPrivate) await placeKubernetes(place);
   });
 
@@ -68,7 +70,6 @@ describe("minikube", () => {
 const withoutRegistry = (tools: Tools) => ({
   MINIKUBE_KUBERNETES_VERSION: versionOf(tools),
   MINIKUBE_BASE_IMAGE: nodeImage,
-  MINIKUBE_CONTAINER_RUNTIME: "containerd",
   MINIKUBE_PRELOAD: "false",
   MINIKUBE_CACHE_IMAGES: "false",
   MINIKUBE_WANTUPDATENOTIFICATION: "false",

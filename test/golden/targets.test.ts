@@ -48,11 +48,14 @@ describe.each(examples)("%s", (file) => {
     const traitNames = ["storageClass", "serviceCidr", "apiServerCidr", "ingressClass"] as const;
     const declared: unknown[] = traitNames.map((key) => [ours[key] ?? absent, traits[key] ?? absent]);
     if (!isServed) declared.push([{ namespaceSelector: {} }, absent]); // nothing comes in that serves Ingresses
+    const cidrs = (["serviceCidr", "apiServerCidr"] as const).flatMap((key) => (traits[key] === "0.0.0.0/0" ? ours[key] : []));
 
     for (const resource of local) {
       if (!isServed && resource.urn.includes(":Ingress::")) continue;
       for (const [at, before, after] of differences(resource, here.get(resource.urn), resource.name)) {
         if (anchors.some((name) => at.startsWith(name))) continue;
+        // A rule that allows every address names no peers.
+        if (/\.(from|to)$/.test(at) && after === absent && cidrs.some((cidr) => JSON.stringify(before).includes(cidr))) continue;
         expect(declared, at).toContainEqual([before, after]);
       }
       here.delete(resource.urn);

@@ -50,13 +50,13 @@ export class BareApiServer {
     await writeFile(join(folder, "accounts.key"), key.privateKey, { mode: 0o600 });
     await writeFile(join(folder, "tokens.csv"), `${token},admin,admin,system:masters\n`, { mode: 0o600 });
     const urls = (at: number) => `http://127.0.0.1:${at}`;
-    const etcd = run(tools.path("etcd"), [
+    const etcd = runInBackground(tools.path("etcd"), [
       ...["--data-dir", join(folder, "etcd"), "--unsafe-no-fsync"],
       ...["--listen-client-urls", urls(client), "--advertise-client-urls", urls(client)],
       ...["--listen-peer-urls", urls(peer), "--initial-advertise-peer-urls", urls(peer)],
       ...["--initial-cluster", `default=${urls(peer)}`],
     ]);
-    const server = run(tools.path("kube-apiserver"), [
+    const server = runInBackground(tools.path("kube-apiserver"), [
       ...["--etcd-servers", urls(client), "--bind-address", "127.0.0.1", "--secure-port", String(port)],
       ...["--cert-dir", folder, "--token-auth-file", join(folder, "tokens.csv")],
       ...["--service-account-issuer", "https://orrery.test", "--service-cluster-ip-range", "10.0.0.0/16"],
@@ -64,7 +64,7 @@ export class BareApiServer {
       ...["--service-account-signing-key-file", join(folder, "accounts.key")],
       ...["--runtime-config", "api/all=true", "--disable-admission-plugins", "ServiceAccount"],
     ]);
-    let controllers: ReturnType<typeof run> | undefined;
+    let controllers: ReturnType<typeof runInBackground> | undefined;
     const stop = async () => {
       await controllers?.stop();
       await server.stop();
@@ -79,7 +79,7 @@ export class BareApiServer {
         await writeFile(kubeconfig, started.kubeconfig(), { mode: 0o600 });
         const own = ["--kubeconfig", kubeconfig, "--leader-elect=false", "--secure-port=0"];
         const accounts = ["--service-account-private-key-file", join(folder, "accounts.key")];
-        controllers = run(tools.path("kube-controller-manager"), [...own, ...accounts]);
+        controllers = runInBackground(tools.path("kube-controller-manager"), [...own, ...accounts]);
       }
     } catch (error) {
       await stop();
@@ -158,7 +158,7 @@ export class BareApiServer {
 }
 
 /** Runs a program in the background; its last words are the failure when it ends by itself. */
-function run(program: string, args: readonly string[]) {
+export function runInBackground(program: string, args: readonly string[]) {
   const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
   const ended = once(child, "close");
   let tail = "";

@@ -2,8 +2,8 @@ import type { Protocol } from "../../analysis/measured-run.ts";
 import { faultSchema } from "../../schema/faults.ts";
 import { shapeOf } from "../../schema/link-faults.ts";
 import { planProfile } from "../../schema/link-profiles.ts";
+import { linksOf } from "../../schema/link-set.ts";
 import {
-  combined,
   isPlain,
   type Link,
   type LinkShape,
@@ -14,8 +14,10 @@ import {
 import type { ConductorResult } from "../../schema/results.ts";
 import type { FaultEvidence, PlannedLinkFault, RunSpec } from "../../schema/run.ts";
 import { chooseLinks } from "../../workloads/conductor/network/choose-links.ts";
-import { chooseProbes, Period, probeRate } from "../../workloads/conductor/network/period.ts";
+import { Period, probeRate } from "../../workloads/conductor/network/period.ts";
+import { ProbeSample } from "../../workloads/conductor/network/probe-sample.ts";
 import { LinkTally } from "../../workloads/conductor/network/tally.ts";
+import { WantedLinks } from "../../workloads/conductor/network/wanted-links.ts";
 import { type Random, seededRandom } from "../../workloads/core/random.ts";
 import { startAtMs } from "./operation-results.ts";
 
@@ -78,12 +80,23 @@ export function linkFaultEvidence({ faults, endpoints, seed }: RunSpec, { measur
     const actedAtMs = plannedAtMs + 4;
     const healedAtMs = actedAtMs + forMs + 3;
     const observations = [
-      { atMs: actedAtMs, what: `${links.length} links changed` },
+      { atMs: actedAtMs, what: `${links.size} links changed` },
       { atMs: healedAtMs, what: "the links are as before" },
     ];
     const leaders = { leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null };
     const times = { forMs, plannedAtMs, actedAtMs, healedAtMs };
-    return { index, kind, choice, shape, links, ...times, applied: true, members: [], ...leaders, observations };
+    return {
+      index,
+      kind,
+      choice,
+      shape,
+      links: [...links],
+      ...times,
+      applied: true,
+      members: [],
+      ...leaders,
+      observations,
+    };
   });
 }
 
@@ -97,20 +110,13 @@ export function measuredNetwork(
   const random = seededRandom(spec.seed, 99);
   const profile = spec.linkAgents?.profile;
   const pods = spec.endpoints.map(({ pod }) => pod);
-  const all = pods.flatMap((from) => pods.filter((to) => to !== from).map((to) => ({ from, to })));
+  const placed = pods.map((name) => ({ name, uid: name, node: "local", address: name, isLeaving: false }));
   const uids = Object.fromEntries(pods.map((pod) => [pod, `uid-${pod}`]));
   const shaped = startAtMs - 1_000;
   const on = (fault: FaultEvidence, atMs: number): boolean =>
     fault.links !== undefined && (fault.actedAtMs ?? endMs) <= atMs && atMs < (fault.healedAtMs ?? endMs);
-  const candidateAt = (link: Link, atMs: number): Parameters<typeof chooseProbes>[0][number] => {
-    const [from = "", to = ""] = [link.from, link.to].map((pod) => profile?.regions[pod] ?? "");
-    const own = atMs < shaped ? undefined : profile?.shapes[from]?.[to];
-    const hit = faults.filter(
-      (fault) => on(fault, atMs) && fault.links?.some((one) => one.from === link.from && one.to === link.to),
-    );
-    const shape = combined([own ?? plainLink, ...hit.map((fault) => fault.shape ?? plainLink)]);
-    return { link, shape, isHit: hit.length > 0, regions: `${from} ${to}` };
-  };
+  const wanted = new WantedLinks(profile);
+  const sample = new ProbeSample(wanted);
   const changes = faults.flatMap((fault) =>
     fault.links === undefined ? [] : [fault.actedAtMs ?? 0, fault.healedAtMs ?? endMs],
   );
@@ -120,16 +126,18 @@ export function measuredNetwork(
     ...changes.sort((a, b) => a - b),
     endMs,
   ];
-  let before: Period | undefined;
   const periods = bounds.slice(0, -1).map((fromAtMs, number) => {
     const toAtMs = bounds[number + 1] ?? endMs;
-    const probed = chooseProbes(
-      all.map((link) => candidateAt(link, fromAtMs)),
-      before,
-    );
+    if (fromAtMs >= shaped) wanted.applyProfile();
+    for (const fault of faults) {
+      const links = linksOf(fault);
+      if (links !== undefined && on(fault, fromAtMs)) wanted.put(fault.index, links, fault.shape ?? plainLink);
+      else wanted.lift(fault.index);
+    }
+    const probed = sample.choose(placed);
     const indexes = faults.filter((fault) => on(fault, fromAtMs)).map(({ index }) => index);
-    before = new Period({ number, fromAtMs, faults: indexes, pods: uids, links: probed });
-    const count = Math.round((probeRate(before, fromAtMs) * Math.min(60_000, toAtMs - fromAtMs)) / 1000);
+    const period = new Period({ number, fromAtMs, faults: indexes, pods: uids, links: probed });
+    const count = Math.round((probeRate(period, fromAtMs) * Math.min(60_000, toAtMs - fromAtMs)) / 1000);
     const links = probed.map(({ link, shape }) =>
       probe(link, shape, actual(shape, link, fromAtMs - measureAtMs), { count, lastedMs: toAtMs - fromAtMs, random }),
     );

@@ -1,4 +1,6 @@
 import { readFile } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Agent, type Dispatcher, request, WebSocket } from "undici";
 
 export interface KubernetesAccess {
   readonly url: string;
@@ -19,4 +21,95 @@ export async function inCluster(environment: NodeJS.ProcessEnv): Promise<Kuberne
   const address = host.includes(":") ? `[${host}]` : host;
   const ca = await readFile(`${accountFolder}/ca.crt`, "utf8");
   return { url: `https://${address}:${port}`, tokenFile: `${accountFolder}/token`, ca };
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly text: string;
+}
+
+const requestLimitMs = 10_000;
+/** A request that API Priority and Fairness rejects is repeated for this long. */
+const throttledLimitMs = 30_000;
+
+type Request = Omit<NonNullable<Parameters<typeof request>[1]>, "headers" | "signal"> & {
+  readonly headers?: Readonly<Record<string, string>>;
+};
+
+/** HTTP requests to the API server. It repeats those that the server rejected without acting on them. */
+export class ApiServer {
+  readonly #access: KubernetesAccess;
+  readonly #calls: Agent;
+  /** Watches, logs and commands last long, so they must not occupy the few connections for calls. */
+  readonly #streams: Agent;
+
+  constructor(access: KubernetesAccess) {
+    this.#access = access;
+    const tls = access.ca === undefined ? {} : { ca: access.ca };
+    this.#calls = new Agent({ connections: 8, connect: { timeout: 2_000, ...tls } });
+    this.#streams = new Agent({ connect: { timeout: requestLimitMs, ...tls } });
+  }
+
+  async call(method: Dispatcher.HttpMethod, path: string, body?: unknown, type = "application/json"): Promise<Answer> {
+    const content = body === undefined ? {} : { headers: { "content-type": type }, body: JSON.stringify(body) };
+    const answer = await this.#send(path, { method, dispatcher: this.#calls, ...content });
+    return { status: answer.statusCode, text: await answer.body.text() };
+  }
+
+  /**
+   * Returns a response as it arrives.
+   *
+   * @param quietMs The longest time without data; 0 for no limit
+   * @throws Error if the server refuses
+   */
+  async stream(path: string, what: string, signal: AbortSignal, quietMs: number) {
+    const { statusCode, body } = await this.#send(path, { dispatcher: this.#streams, bodyTimeout: quietMs }, signal);
+    if (statusCode >= 300) json({ status: statusCode, text: await body.text() }, what);
+    return body.setEncoding("utf8");
+  }
+
+  /** Opens the channels of a command in a container. */
+  async socket(path: string): Promise<WebSocket> {
+    const socket = new WebSocket(new URL(path, this.#access.url.replace(/^http/, "ws")), {
+      protocols: ["v5.channel.k8s.io"],
+      dispatcher: this.#streams,
+      headers: { authorization: await this.#authorization() },
+    });
+    socket.binaryType = "arraybuffer";
+    return socket;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#calls.destroy(), this.#streams.destroy()]);
+  }
+
+  /** Repeats a request after HTTP 429, and after HTTP 401 if the kubelet has replaced the token since. */
+  async #send(path: string, options: Request, signal?: AbortSignal): Promise<Dispatcher.ResponseData<unknown>> {
+    const endMs = performance.now() + throttledLimitMs;
+    for (;;) {
+      const authorization = await this.#authorization();
+      const answer = await request(new URL(path, this.#access.url), {
+        ...options,
+        signal: signal ?? AbortSignal.timeout(requestLimitMs),
+        headers: { authorization, accept: "application/json", ...options.headers },
+      });
+      const pauseMs = answer.statusCode === 429 ? 1000 * (Number(answer.headers["retry-after"]) || 1) : 0;
+      const isRepeated = pauseMs > 0 || (answer.statusCode === 401 && authorization !== (await this.#authorization()));
+      if (!isRepeated || performance.now() + pauseMs > endMs) return answer;
+      await answer.body.dump();
+      await sleep(pauseMs, undefined, { signal });
+    }
+  }
+
+  async #authorization(): Promise<string> {
+    return `Bearer ${(await readFile(this.#access.tokenFile, "utf8")).trim()}`;
+  }
+}
+
+/** @throws Error for a status that is no success */
+export function json({ status, text }: Answer, what: string): unknown {
+  if (status >= 300) {
+    throw new Error(`the API server returned ${status} for ${what}: ${text.slice(0, 300)}`);
+  }
+  return JSON.parse(text);
 }

@@ -48,7 +48,7 @@ export type WatchEvent = z.output<typeof watchEventSchema>;
 export const nodeListSchema = z.object({
   items: z.array(
     z.object({
-      metadata: z.object({ name: z.string() }),
+      metadata: z.object({ name: z.string(), labels: z.record(z.string(), z.string()).optional() }),
       status: z.object({
         addresses: z.array(z.object({ type: z.string(), address: z.string() })).optional(),
         daemonEndpoints: z.object({ kubeletEndpoint: z.object({ Port: z.int() }).optional() }).optional(),

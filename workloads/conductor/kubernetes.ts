@@ -1,8 +1,7 @@
-import { readFile } from "node:fs/promises";
-import { Agent, type Dispatcher, request, WebSocket } from "undici";
+import { zoneLabel } from "../../schema/places.ts";
 import type { PodCommand } from "../../schema/run.ts";
 import { formatCpu } from "../../schema/units.ts";
-import type { KubernetesAccess } from "./api-server.ts";
+import { type Answer, ApiServer, json, type KubernetesAccess } from "./api-server.ts";
 import { type CommandEnd, commandEnd, type ExecOptions } from "./command-end.ts";
 import {
   claimSchema,
@@ -14,7 +13,6 @@ import {
   type NetworkChaosState,
   networkChaosListSchema,
   nodeListSchema,
-  type PlacedPod,
   type PodChange,
   podListSchema,
   type Scale,
@@ -29,27 +27,18 @@ import { type ContainerCpu, type Pod, type PodObject, podOf, podSchema } from ".
 import { linesOf, loggedLines } from "./response-lines.ts";
 
 const networkChaosApi = "chaos-mesh.org/v1alpha1";
-
-interface Answer {
-  readonly status: number;
-  readonly text: string;
-}
+/** A watch without events for this long is started again, in case its connection is dead. */
+const quietWatchMs = 300_000;
 
 /**
  * The few calls of the Kubernetes API that the conductor makes, on plain HTTP: the official client would more than
  * double the image and the memory of a process that is given 192 MiB.
  */
 export class Kubernetes {
-  readonly #access: KubernetesAccess;
-  readonly #agent: Agent;
-  /** For answers that last as long as a container, however many there are and however quiet it is. */
-  readonly #following: Agent;
+  readonly #server: ApiServer;
 
   constructor(access: KubernetesAccess) {
-    this.#access = access;
-    const connect = { timeout: 2_000, ...(access.ca === undefined ? {} : { ca: access.ca }) };
-    this.#agent = new Agent({ connections: 8, connect });
-    this.#following = new Agent({ bodyTimeout: 0, connect });
+    this.#server = new ApiServer(access);
   }
 
   /** A pod by name, or undefined when there is none. */
@@ -59,17 +48,6 @@ export class Kubernetes {
       return undefined;
     }
     return podOf(podSchema.parse(json(answer, `pod ${name}`)));
-  }
-
-  /** Pods with these labels that have an address and are not being deleted. */
-  async placedPods(namespace: string, labels: Labels): Promise<PlacedPod[]> {
-    const answer = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods?${selecting(labels)}`);
-    return podListSchema.parse(json(answer, `the pods of ${namespace}`)).items.flatMap(({ metadata, spec, status }) => {
-      const { name, uid, deletionTimestamp } = metadata;
-      const [node, address] = [spec.nodeName, status?.podIP];
-      if (node === undefined || address === undefined) return [];
-      return [{ name, uid, node, address, isLeaving: deletionTimestamp !== undefined }];
-    });
   }
 
   /**
@@ -123,11 +101,8 @@ export class Kubernetes {
       ...{ container, follow: `${part === "follow"}`, previous: `${part === "previous"}`, timestamps: "true" },
       sinceTime: new Date(fromMs).toISOString().replace(/\.\d+/, ""),
     });
-    const url = new URL(`/api/v1/namespaces/${namespace}/pods/${pod}/log?${query}`, this.#access.url);
-    const headers = { authorization: `Bearer ${await this.#token()}` };
-    const { statusCode, body } = await request(url, { dispatcher: this.#following, signal, headers });
-    if (statusCode >= 300) json({ status: statusCode, text: await body.text() }, `the log of ${pod}`);
-    yield* loggedLines(body.setEncoding("utf8"));
+    const path = `/api/v1/namespaces/${namespace}/pods/${pod}/log?${query}`;
+    yield* loggedLines(await this.#server.stream(path, `the log of ${pod}`, signal, 0));
   }
 
   async *#watchPods(
@@ -135,12 +110,9 @@ export class Kubernetes {
     which: Readonly<Record<string, string>>,
     signal: AbortSignal,
   ): AsyncGenerator<WatchEvent> {
-    const url = new URL(`/api/v1/namespaces/${namespace}/pods`, this.#access.url);
-    url.search = new URLSearchParams({ watch: "true", ...which }).toString();
-    const headers = { authorization: `Bearer ${await this.#token()}`, accept: "application/json" };
-    const { statusCode, body } = await request(url, { dispatcher: this.#agent, signal, headers });
-    if (statusCode >= 300) json({ status: statusCode, text: await body.text() }, `watching pods of ${namespace}`);
-    for await (const { text, isUnterminated } of linesOf(body.setEncoding("utf8"))) {
+    const path = `/api/v1/namespaces/${namespace}/pods?${new URLSearchParams({ watch: "true", ...which })}`;
+    const body = await this.#server.stream(path, `watching pods of ${namespace}`, signal, quietWatchMs);
+    for await (const { text, isUnterminated } of linesOf(body)) {
       if (!isUnterminated) yield watchEventSchema.parse(JSON.parse(text));
     }
   }
@@ -207,19 +179,9 @@ export class Kubernetes {
     { container, command }: PodCommand,
     options: ExecOptions = {},
   ): Promise<CommandEnd> {
-    const url = new URL(`/api/v1/namespaces/${namespace}/pods/${pod}/exec`, this.#access.url.replace(/^http/, "ws"));
-    url.searchParams.set("container", container);
-    url.searchParams.set("stdout", "true");
-    url.searchParams.set("stderr", "true");
-    for (const word of command) {
-      url.searchParams.append("command", word);
-    }
-    const socket = new WebSocket(url, {
-      protocols: ["v5.channel.k8s.io"],
-      dispatcher: this.#agent,
-      headers: { authorization: `Bearer ${await this.#token()}` },
-    });
-    socket.binaryType = "arraybuffer";
+    const query = new URLSearchParams({ container, stdout: "true", stderr: "true" });
+    for (const word of command) query.append("command", word);
+    const socket = await this.#server.socket(`/api/v1/namespaces/${namespace}/pods/${pod}/exec?${query}`);
     return await commandEnd(socket, options);
   }
 
@@ -316,28 +278,19 @@ export class Kubernetes {
     });
   }
 
-  async #token(): Promise<string> {
-    return (await readFile(this.#access.tokenFile, "utf8")).trim();
+  /** The zone of each node that has one. */
+  async zones(): Promise<ReadonlyMap<string, string>> {
+    const { items } = nodeListSchema.parse(json(await this.#call("GET", "/api/v1/nodes"), "the list of nodes"));
+    const zones = items.map(({ metadata: { name, labels } }) => [name, labels?.[zoneLabel]] as const);
+    return new Map(zones.flatMap(([name, zone]) => (zone === undefined ? [] : [[name, zone]])));
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#agent.destroy(), this.#following.destroy()]);
+    await this.#server.close();
   }
 
-  async #call(method: Dispatcher.HttpMethod, path: string, body?: unknown, type = "application/json"): Promise<Answer> {
-    const token = await this.#token();
-    const answer = await request(new URL(path, this.#access.url), {
-      method,
-      dispatcher: this.#agent,
-      signal: AbortSignal.timeout(10_000),
-      headers: {
-        authorization: `Bearer ${token}`,
-        accept: "application/json",
-        ...(body === undefined ? {} : { "content-type": type }),
-      },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    });
-    return { status: answer.statusCode, text: await answer.body.text() };
+  #call(...request: Parameters<ApiServer["call"]>): Promise<Answer> {
+    return this.#server.call(...request);
   }
 }
 
@@ -356,10 +309,3 @@ const scalePath = (namespace: string, set: string): string => `${setPath(namespa
 const mergePatch = "application/merge-patch+json";
 /** Lists of containers are merged by name. */
 const strategicMerge = "application/strategic-merge-patch+json";
-
-function json({ status, text }: Answer, what: string): unknown {
-  if (status >= 300) {
-    throw new Error(`the API server returned ${status} for ${what}: ${text.slice(0, 300)}`);
-  }
-  return JSON.parse(text);
-}

@@ -4,18 +4,32 @@ import { messageOf } from "../../schema/errors.ts";
 import { networkComponent, type PodRecord, type WatchedPods } from "../../schema/member-pods.ts";
 import type { RunSpec } from "../../schema/run.ts";
 import type { Kubernetes } from "./kubernetes.ts";
-import { isMember, isReady, lastingContainers, lastingStatuses, type PodObject, revisionOf } from "./pod.ts";
+import type { PlacedPod } from "./kubernetes-objects.ts";
+import {
+  isMember,
+  isReady,
+  lastingContainers,
+  lastingStatuses,
+  type Pod,
+  type PodObject,
+  podOf,
+  revisionOf,
+} from "./pod.ts";
 
 /** Pause before the API server is asked again. */
 const retryMs = 1_000;
 /** The last look at the pods is tried this often. */
 const lastLooks = 5;
+/** Changes are saved together at this interval, because each save writes the records of all pods. */
+const saveEveryMs = 250;
+/** It is normal for a new pod to have no node for a moment, for example until its volume is bound. */
+const schedulingPatienceMs = 5_000;
 
 export interface PodWatchDependencies {
   readonly kubernetes: Pick<Kubernetes, "pods" | "podChanges">;
   /** ms since 1970. */
   readonly now: () => number;
-  /** Called after each change that a conductor after this one has to know. */
+  /** Called soon after each change that a conductor after this one has to know. */
   readonly save: () => Promise<void>;
 }
 
@@ -27,13 +41,49 @@ export class PodWatch {
   readonly #dependencies: PodWatchDependencies;
   readonly #over = new AbortController();
   readonly #watching: Promise<void>;
+  readonly #byUid: Map<string, PodRecord>;
+  /** The latest state of the network's pods that exist, by name. */
+  readonly #current = new Map<string, PodObject>();
+  /** Settles after the first list of the pods. */
+  readonly #listed = Promise.withResolvers<void>();
+  /** Why {@link #current} may be out of date. */
+  #failure: unknown;
+  #isSaved = true;
 
   /** @param records Those of a conductor before this one, which it goes on with */
   constructor(members: RunSpec["pods"], records: PodRecord[], dependencies: PodWatchDependencies) {
     this.#members = members;
     this.#records = records;
     this.#dependencies = dependencies;
-    this.#watching = this.#watch();
+    this.#byUid = new Map(records.map((record) => [record.uid, record]));
+    this.#watching = Promise.all([this.#watch(), this.#keepSaving()]).then(() => undefined);
+  }
+
+  /**
+   * Returns the pods that have an address, without a request to the API server.
+   *
+   * @throws Error while the pods cannot be watched
+   */
+  async placedPods(): Promise<PlacedPod[]> {
+    return [...(await this.#upToDate()).values()].flatMap(
+      ({ metadata: { name, uid, deletionTimestamp }, spec, status }) => {
+        const [node, address] = [spec.nodeName, status?.podIP];
+        if (node === undefined || address === undefined) return [];
+        return { name, uid, node, address, isLeaving: deletionTimestamp !== undefined };
+      },
+    );
+  }
+
+  /** Returns a pod in the same way, or undefined if there is none. */
+  async pod(name: string): Promise<Pod | undefined> {
+    const pod = (await this.#upToDate()).get(name);
+    return pod && podOf(pod);
+  }
+
+  async #upToDate(): Promise<ReadonlyMap<string, PodObject>> {
+    await this.#listed.promise;
+    if (this.#failure !== undefined) throw this.#failure;
+    return this.#current;
   }
 
   /** Looks once more and ends the watch. */
@@ -44,6 +94,7 @@ export class PodWatch {
     for (let look = 0; look < lastLooks; look += 1) {
       try {
         await this.#lookAtAll();
+        this.#noteUnschedulable();
         return { pods: this.#records };
       } catch (error) {
         problem = messageOf(error);
@@ -59,9 +110,11 @@ export class PodWatch {
       try {
         const version = await this.#lookAtAll();
         const changes = this.#dependencies.kubernetes.podChanges(this.#members.namespace, version, signal);
-        for await (const { pod, isDeleted } of changes) await this.#note([pod], isDeleted);
+        for await (const { pod, isDeleted } of changes) this.#note([pod], isDeleted);
       } catch (error) {
+        this.#listed.resolve();
         if (signal.aborted) return;
+        this.#failure = error;
         log("warn", "restarting the watch on the network's pods", { reason: messageOf(error) });
         await sleep(retryMs, undefined, { signal }).catch(() => undefined); // only the end of the run rejects it
       }
@@ -76,18 +129,55 @@ export class PodWatch {
     for (const record of this.#records) {
       if (!uids.has(record.uid)) record.goneAtMs ??= nowMs;
     }
-    await this.#note(pods, false);
+    this.#current.clear();
+    this.#note(pods, false);
+    this.#isSaved = false;
+    this.#failure = undefined;
+    this.#listed.resolve();
     return version;
   }
 
-  async #note(pods: readonly PodObject[], isDeleted: boolean): Promise<void> {
-    const before = JSON.stringify(this.#records);
+  #note(pods: readonly PodObject[], isDeleted: boolean): void {
     const isFirst = this.#records.length === 0;
-    for (const pod of pods) {
-      if (isOfNetwork(pod, this.#members))
-        notePod(this.#records, pod, { isFirst, isDeleted, nowMs: this.#dependencies.now() });
+    const nowMs = this.#dependencies.now();
+    for (const pod of pods.filter((one) => isOfNetwork(one, this.#members))) {
+      const { name, uid } = pod.metadata;
+      const known = this.#byUid.get(uid);
+      const [before, record] = [JSON.stringify(known), known ?? newRecord(pod, isFirst, nowMs)];
+      if (known === undefined) this.#records.push(record);
+      this.#byUid.set(uid, record);
+      if (isDeleted) this.#current.delete(name);
+      else this.#current.set(name, pod);
+      notePod(record, pod, isDeleted, nowMs);
+      this.#isSaved &&= JSON.stringify(record) === before;
     }
-    if (JSON.stringify(this.#records) !== before) await this.#dependencies.save();
+  }
+
+  /** Time alone makes a pod without a node worth recording, so no event triggers this. */
+  #noteUnschedulable(): void {
+    for (const { metadata, status } of this.#current.values()) {
+      const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
+      const record = this.#byUid.get(metadata.uid);
+      if (record === undefined || scheduled?.status !== "False") continue;
+      if (this.#dependencies.now() - record.seenAtMs < schedulingPatienceMs) continue;
+      this.#isSaved &&= record.unschedulable !== undefined;
+      const reason = (scheduled.message ?? scheduled.reason ?? "no reason").replace(/\.? preemption: .*|\.$/, "");
+      record.unschedulable = { reason, untilMs: null };
+    }
+  }
+
+  async #keepSaving(): Promise<void> {
+    const { signal } = this.#over;
+    while (!signal.aborted) {
+      await sleep(saveEveryMs, undefined, { signal }).catch(() => undefined); // only the end of the run rejects it
+      this.#noteUnschedulable();
+      if (this.#isSaved) continue;
+      this.#isSaved = true;
+      await this.#dependencies.save().catch((error: unknown) => {
+        this.#isSaved = false;
+        log("warn", "the state of the pods could not be saved", { reason: messageOf(error) });
+      });
+    }
   }
 }
 
@@ -100,32 +190,26 @@ const isOfNetwork = (
     Object.entries(selector).every(([name, value]) => labels[name] === value)) &&
   !ownerReferences.some(({ kind }) => kind === "Job");
 
-interface Sight {
-  /** It is among the pods that were there when the watch began. */
-  readonly isFirst: boolean;
-  readonly isDeleted: boolean;
-  readonly nowMs: number;
+/** @param isFirst The pod was there when the watch began */
+function newRecord(pod: PodObject, isFirst: boolean, nowMs: number): PodRecord {
+  const restarts = new Map(lastingStatuses(pod).map(({ name, restartCount = 0 }) => [name, restartCount]));
+  return {
+    ...{ pod: pod.metadata.name, uid: pod.metadata.uid, node: null, revision: revisionOf(pod) },
+    containers: lastingContainers(pod.spec)
+      .filter(isMember)
+      .map(({ name, image = "" }) => {
+        return { name, image, digest: null, endedBefore: isFirst ? (restarts.get(name) ?? 0) : 0 };
+      }),
+    ...{ seenAtMs: nowMs, readyAtMs: null, goneAtMs: null, goneBecause: null, ends: [] },
+  };
 }
 
 /** Brings the record of a pod up to date. */
-function notePod(records: PodRecord[], pod: PodObject, { isFirst, isDeleted, nowMs }: Sight): void {
+function notePod(record: PodRecord, pod: PodObject, isDeleted: boolean, nowMs: number): void {
   const { metadata, spec, status = {} } = pod;
   const statuses = lastingStatuses(pod).filter(isMember);
-  let record = records.find(({ uid }) => uid === metadata.uid);
-  if (record === undefined) {
-    const restarts = new Map(statuses.map(({ name, restartCount = 0 }) => [name, restartCount]));
-    record = {
-      ...{ pod: metadata.name, uid: metadata.uid, node: null, revision: revisionOf(pod) },
-      containers: lastingContainers(spec)
-        .filter(isMember)
-        .map(({ name, image = "" }) => {
-          return { name, image, digest: null, endedBefore: isFirst ? (restarts.get(name) ?? 0) : 0 };
-        }),
-      ...{ seenAtMs: nowMs, readyAtMs: null, goneAtMs: null, goneBecause: null, ends: [] },
-    };
-    records.push(record);
-  }
   record.node ??= spec.nodeName ?? null;
+  if (record.unschedulable !== undefined && record.node !== null) record.unschedulable.untilMs ??= nowMs;
   if (isReady(pod)) record.readyAtMs ??= nowMs;
   if (isDeleted || metadata.deletionTimestamp !== undefined || status.phase === "Failed") {
     record.goneAtMs ??= nowMs;

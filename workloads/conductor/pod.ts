@@ -20,6 +20,7 @@ export interface Pod {
   readonly trouble: string | null;
   /** The kubelet's reason for the last end of a container. */
   readonly ended?: string | undefined;
+  readonly exitCode?: number | undefined;
   /** Number of times its containers were started again, sidecars left out. */
   readonly restarts: number;
   /** CPU limits that its containers are to have, sidecars left out. */
@@ -154,6 +155,7 @@ function troubleOf({ name, state, lastState }: z.output<typeof containerStatus>)
 export function podOf(pod: PodObject): Pod {
   const { metadata, spec, status } = pod;
   const containers = (status?.containerStatuses ?? []).filter(isMember);
+  const ends = containers.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);
   const held = status?.initContainerStatuses?.find(({ name }) => name === holdName)?.state;
   const hold = held?.running ? "running" : held?.terminated ? "ended" : "pending";
   const claimed = (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) =>
@@ -173,7 +175,8 @@ export function podOf(pod: PodObject): Pod {
     trouble:
       [...(status?.initContainerStatuses ?? []), ...containers].map(troubleOf).find((one) => one !== null) ?? null,
     restarts: containers.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0),
-    ended: containers.map(({ state, lastState }) => (state?.terminated ?? lastState?.terminated)?.reason).find(Boolean),
+    ended: ends.find(({ reason }) => reason)?.reason,
+    exitCode: ends[0]?.exitCode,
     killed: containers.some(({ state }) => state?.terminated?.exitCode === killedExitCode),
     claims: (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) => claim?.claimName ?? []),
     cpu: spec.containers.filter(isMember).map(({ name: container, resources }) => ({

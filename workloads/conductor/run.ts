@@ -1,12 +1,16 @@
+import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
+import { withLinkList } from "../../schema/link-set.ts";
 import { type ConductorResult, conductorResultSchema, conductorResultVersion } from "../../schema/results.ts";
 import { type Progress, type RunSpec, type RunStatus, runSpecSchema } from "../../schema/run.ts";
 import { barrierLimitMs } from "../../schema/time-limits.ts";
 import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
+import { noticesOf, outsideChange } from "./interference.ts";
 import { followMembers } from "./member-logs.ts";
+import { awaitAgents } from "./network/await-agents.ts";
 import { checkPrometheus } from "./prometheus.ts";
 import { Refused } from "./refused.ts";
 import { closesAtMs, lengthMs } from "./run-times.ts";
@@ -39,11 +43,15 @@ export class Run {
   readonly #started = Promise.withResolvers<number | undefined>();
   readonly #allDone = Promise.withResolvers<void>();
   readonly #over = new AbortController();
+  /** Cancels the faults of a run that ends in the warm-up. */
+  readonly #noFaults = new AbortController();
   /** Undefined until the run begins. */
   #faults: ScheduledFaults | undefined;
   #problem: string | undefined;
-  /** The load is ending because of a violation. Unlike after `stop`, the workers still deliver their results. */
-  #endsEarly = false;
+  /** Why the load is ending early. Unlike after `stop`, the workers still deliver their results. */
+  #endsEarly: string | undefined;
+  /** What the start is waiting for. */
+  #waitsFor: string | undefined;
 
   constructor(specText: string, state: RunState | undefined, store: RunStore, dependencies: RunDependencies) {
     this.spec = runSpecSchema.parse(JSON.parse(specText));
@@ -95,8 +103,23 @@ export class Run {
     this.#worker(index);
     this.#assertWanted();
     this.#notice(index).progress = progress;
-    this.#endsEarly ||= this.spec.stopOnViolation === true && progress.violation === true;
-    if (this.#endsEarly) throw new Refused(410, `run ${this.spec.run} ends early because of a violation`);
+    if (this.spec.stopOnViolation === true && progress.violation === true) this.#endsEarly ??= "a violation";
+    const change = index === 0 && this.#isWarmingUp() ? outsideChange(this.spec, this.#state) : undefined;
+    if (change !== undefined) this.endInWarmUp(change);
+    if (this.#endsEarly) throw new Refused(410, `run ${this.spec.run} ends early because of ${this.#endsEarly}`);
+  }
+
+  /** Ends the load of a run that is already invalid. After the warm-up the run goes on, because it may still find a violation. */
+  endInWarmUp(reason: string): void {
+    if (!this.#isWarmingUp() || this.#endsEarly !== undefined) return;
+    this.#state.endedInWarmUp = reason;
+    this.#endsEarly = reason;
+    this.#noFaults.abort();
+  }
+
+  #isWarmingUp(): boolean {
+    const { startAtMs } = this.#state;
+    return startAtMs !== null && this.#dependencies.now() < startAtMs + this.spec.phases.warmupMs;
   }
 
   /** @throws Refused when the run is over and the file is not one it has, unchanged */
@@ -152,6 +175,7 @@ export class Run {
   status(): RunStatus {
     const nowMs = this.#dependencies.now();
     const { startAtMs } = this.#state;
+    const notices = [...(this.#waitsFor === undefined ? [] : [this.#waitsFor]), ...noticesOf(this.#state)];
     const running = startAtMs !== null && nowMs < startAtMs + lengthMs(this.spec);
     return {
       run: this.spec.run,
@@ -167,6 +191,7 @@ export class Run {
       })),
       faults: this.#state.faults,
       ...(this.#problem === undefined ? {} : { problem: this.#problem }),
+      ...(notices.length > 0 && { notices }),
     };
   }
 
@@ -176,6 +201,8 @@ export class Run {
       this.#started.resolve(this.#state.startAtMs ?? undefined);
       return;
     }
+    this.#endsEarly = this.#state.endedInWarmUp;
+    if (this.#endsEarly !== undefined) this.#noFaults.abort();
     if (this.#state.stopped) {
       this.fail(brokenOff);
       this.#over.abort();
@@ -201,9 +228,14 @@ export class Run {
   /** Begins when the members are ready for what they are to be given. */
   async #start(): Promise<void> {
     const course = { over: this.#over.signal, save: () => this.#save() };
+    const notice = (text: string) => {
+      this.#waitsFor = text;
+    };
     const refusal =
       (await checkPrometheus(this.spec, course.over)) ??
+      (await awaitAgents(this.spec, this.#dependencies, { over: course.over, notice })) ??
       (await prepareFaults(this.spec, this.#state, this.#dependencies, course));
+    this.#waitsFor = undefined;
     if (refusal !== undefined) {
       this.fail(refusal);
       return await this.stop();
@@ -219,7 +251,8 @@ export class Run {
 
   #begin(startAtMs: number): void {
     this.#started.resolve(startAtMs);
-    const over = this.#over.signal;
+    const over = AbortSignal.any([this.#over.signal, this.#noFaults.signal]);
+    setMaxListeners(0, over); // each member of a fault may wait on it
     const events = new EventWatch({
       now: this.#dependencies.now,
       progress: () => this.#seen.flatMap(({ progress }) => progress ?? []),
@@ -277,14 +310,15 @@ export class Run {
   }
 
   async #complete(seen: Pick<ConductorResult, "members" | "network" | "logs"> = {}): Promise<void> {
-    const { startAtMs, workers, faults } = this.#state;
+    const { startAtMs, workers, faults, endedInWarmUp } = this.#state;
     const result: ConductorResult = conductorResultSchema.parse({
       schema: conductorResultVersion,
       run: this.spec.run,
       startAtMs,
       workers: workers.map((worker, index) => ({ index, ...worker })),
-      faults,
+      faults: faults.map(withLinkList),
       ...seen,
+      ...(endedInWarmUp !== undefined && { endedInWarmUp }),
     });
     try {
       await this.store.keepText("conductor.json", `${JSON.stringify(result, null, 2)}\n`);

@@ -3,13 +3,14 @@ import { log } from "../../nodes/shared/log.ts";
 import { linkAgentToken } from "../../schema/derived-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { isBlockEvent } from "../../schema/fault-times.ts";
-import type { NetworkEvidence } from "../../schema/links.ts";
+import { combined, type NetworkEvidence } from "../../schema/links.ts";
 import type { WatchedPods } from "../../schema/member-pods.ts";
 import type { FaultEvidence, PlannedFault, RunSpec } from "../../schema/run.ts";
 import type { ConnectorModule } from "../core/connector.ts";
 import type { EventWatch } from "./event-watch.ts";
 import { agentsOf } from "./faults/by-agent.ts";
 import { carryOut, noEvidence } from "./faults/fault.ts";
+import { locateBy } from "./faults/locate.ts";
 import { carryOutOnLinks } from "./faults/on-links.ts";
 import { faultPrograms } from "./faults/programs.ts";
 import { reconfigure, resizeTo } from "./faults/reconfigure.ts";
@@ -28,6 +29,8 @@ import type { RunState } from "./store.ts";
 
 /** Time in which links get the shapes of a profile. */
 const shapingMs = 1_000;
+/** How long the restored links are probed after the last fault on links, once the delayed packets have arrived. */
+const restoredLinksMs = 10_000;
 /** Members that were changed are as before within this. */
 const restoreLimitMs = 30_000;
 
@@ -70,8 +73,8 @@ export class ScheduledFaults {
     this.#state = state;
     this.#dependencies = dependencies;
     this.#course = course;
-    this.#links = linkControl(spec, dependencies);
     this.#pods = new PodWatch(spec.pods, state.pods, { ...dependencies, save: course.save });
+    this.#links = linkControl(spec, this.#pods, dependencies);
     void this.#shapeLinks(startAtMs);
     this.done = this.#carryOut(startAtMs).catch((error: unknown) => {
       course.fail(`its faults could not be injected or recorded: ${messageOf(error)}`);
@@ -106,6 +109,8 @@ export class ScheduledFaults {
     const shared = {
       ...{ spec: this.#spec, kubernetes, now, over, rewire, hit: new Set<string>() },
       lasting: new Map(),
+      watchedPod: (name: string) => this.#pods.pod(name),
+      locate: locateBy(endpoints, this.#state.pods, kubernetes),
       role: askBy(role, parameters, this.#links),
       byAgent: agentsOf(this.#spec, linkAgentToken(this.#dependencies.runKey)),
     };
@@ -145,7 +150,23 @@ export class ScheduledFaults {
       }
     });
     const atBlocks = Promise.allSettled(running.filter((_, place) => isBlockEvent(faults[place]?.when)));
+    const onLinks = running.filter((_, place) => "links" in (faults[place] ?? {}));
+    if (onLinks.length > 0) void Promise.allSettled(onLinks).then(() => this.#releaseLinks());
     await Promise.all([...running, atBlocks.then(() => heights?.end())]);
+  }
+
+  /**
+   * Stops probing once no link will be changed again. The agents are not in the path of unchanged links, so an agent that stalls
+   * after this point cannot affect the run.
+   */
+  async #releaseLinks(): Promise<void> {
+    if (this.#spec.linkAgents?.profile !== undefined) return;
+    const { over } = this.#course;
+    const { delayMs, jitterMs, reorderMs } = combined(
+      this.#spec.faults.flatMap((one) => ("links" in one ? one.shape : [])),
+    );
+    await sleep(delayMs + jitterMs + reorderMs + restoredLinksMs, undefined, { signal: over }).catch(() => undefined);
+    if (!over.aborted) await this.endLinks();
   }
 
   /** Has the profile's shapes on the links just before the load begins, after a look at the links as they are. */
@@ -205,9 +226,20 @@ export async function prepareFaults(
   return failed && `a member that starts late could not be held back: ${messageOf(failed.reason)}`;
 }
 
-function linkControl(spec: RunSpec, { kubernetes, runKey, now }: RunDependencies): LinkControl | undefined {
+function linkControl(
+  spec: RunSpec,
+  pods: PodWatch,
+  { kubernetes, runKey, now }: RunDependencies,
+): LinkControl | undefined {
   const { linkAgents: agents } = spec;
   if (agents === undefined) return undefined;
   const chaosMesh = agents.changedBy && new ChaosMesh(spec, kubernetes);
-  return new LinkControl({ spec, agents, kubernetes, chaosMesh, token: linkAgentToken(runKey), now });
+  return new LinkControl({
+    spec,
+    agents,
+    placedPods: () => pods.placedPods(),
+    chaosMesh,
+    token: linkAgentToken(runKey),
+    now,
+  });
 }

@@ -5,8 +5,9 @@ import { type Context, Hono } from "hono";
 import { z } from "zod";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
+import { withLinkList } from "../../schema/link-set.ts";
 import { membersRequestSchema } from "../../schema/members.ts";
-import { joinRequestSchema, progressSchema, runTokenHeader } from "../../schema/run.ts";
+import { endRequestSchema, joinRequestSchema, progressSchema, runTokenHeader } from "../../schema/run.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { Members } from "./members.ts";
 import { metricsText } from "./metrics.ts";
@@ -101,7 +102,15 @@ export function createServer({
     await context.var.run.stop();
     return context.body(null, 204);
   });
-  app.get(`${runPath}/status`, (context) => context.json(context.var.run.status()));
+  app.post(`${runPath}/end`, async (context) => {
+    context.var.run.endInWarmUp(endRequestSchema.parse(await context.req.json()).reason);
+    return context.body(null, 204);
+  });
+  app.get(`${runPath}/status`, (context) => {
+    const status = context.var.run.status();
+    const isBrief = context.req.query("brief") !== undefined;
+    return context.json(isBrief ? status : { ...status, faults: status.faults.map(withLinkList) });
+  });
   app.get(`${runPath}/files`, async (context) => context.json({ files: await context.var.run.store.list() }));
   app.get(`${runPath}/files/:path{.+}`, sendFile);
   app.notFound((context) => context.json({ error: `there is no ${context.req.method} ${context.req.path}` }, 404));

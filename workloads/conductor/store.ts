@@ -30,6 +30,8 @@ export const runStateSchema = z.strictObject({
   pods: z.array(podRecordSchema).default([]),
   /** It was broken off; absent in states of older conductors. */
   stopped: z.boolean().default(false),
+  /** Why the load was ended during the warm-up. */
+  endedInWarmUp: z.string().optional(),
   complete: z.boolean(),
 });
 export type RunState = z.output<typeof runStateSchema>;
@@ -69,6 +71,8 @@ const partSuffix = ".part";
 export class RunStore {
   readonly #folder: string;
   readonly #writes = new OneAfterTheOther();
+  /** The write of the state that has not begun yet. */
+  #queued: { state: RunState; readonly written: Promise<void> } | undefined;
   #parts = 0;
 
   constructor(dataFolder: string, run: string) {
@@ -112,10 +116,15 @@ export class RunStore {
     return text === undefined ? undefined : runStateSchema.parse(JSON.parse(text.toString()));
   }
 
-  /** Writes the state; calls follow one another, so that the last one given is the one kept. */
+  /** Writes the state. Calls during a write share the next one, which stores the state that was given last. */
   saveState(state: RunState): Promise<void> {
-    const text = JSON.stringify(state);
-    return this.#writes.do(() => this.#replace(join(this.#folder, "state.json"), text));
+    const write = () => {
+      const text = JSON.stringify(this.#queued?.state);
+      this.#queued = undefined;
+      return this.#replace(join(this.#folder, "state.json"), text);
+    };
+    this.#queued = { state, written: this.#queued?.written ?? this.#writes.do(write) };
+    return this.#queued.written;
   }
 
   async readFile(path: string): Promise<Buffer | undefined> {

@@ -41,10 +41,7 @@ export async function role(
   }
   known.views.set(pod, view);
   if (!("role" in parameters) || parameters.role === undefined) return { pod, ordinal, role: "member" };
-  const leader = leaderOf(
-    view,
-    [...known.views.values()].filter((other) => other === view || reaches(other.pod)),
-  );
+  const leader = leaderOf(view, [...known.views.values()], (other) => other === view || reaches(other.pod));
   return { pod, ordinal, role: leader === pod ? "leader" : "follower", leader };
 }
 
@@ -52,10 +49,12 @@ export async function role(
  * The pod that a member takes for the leader. Where members tell only whether they lead themselves, that is the one that
  * says so; while two do, nobody knows.
  *
- * @param views Those of the members that it can reach: a leader that is cut off from the others may go on saying that it leads.
+ * @param isReached True for the members that it can reach: a leader that is cut off from the others may go on saying that it leads.
  */
-function leaderOf({ leader }: View, views: readonly View[]): string | null {
-  const leading = views.filter((view) => (typeof leader === "string" ? view.id === leader : view.leader === true));
+function leaderOf({ leader }: View, views: readonly View[], isReached: (view: View) => boolean): string | null {
+  const leading = views
+    .filter((view) => (typeof leader === "string" ? view.id === leader : view.leader === true))
+    .filter(isReached);
   return leading.length === 1 ? (leading[0]?.pod ?? null) : null;
 }
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { delivery } from "../../checkers/delivery/checker.ts";
-import { type Report, Reports, reportSchema } from "../../checkers/delivery/reports.ts";
+import { followedWriters, type Report, Reports, reportSchema } from "../../checkers/delivery/reports.ts";
 import { SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
@@ -26,6 +26,7 @@ const reportLimitMs = 45_000;
 const firstLeadMs = 2_000;
 /** Longest time between the plan's start and the end of the load, beside the load's own length: workers still meet. */
 const meetingMs = 300_000;
+const mostReportsAtOnce = 200;
 const pauseMs = 100;
 const requestLimitMs = 5_000;
 /** Size of the values that operations write, whatever the plan's are. */
@@ -184,18 +185,28 @@ async function tellAny(peers: readonly MemberClient[], body: string): Promise<st
 /** The reports of all peers by ordinal; peers that do not answer in time are left out. */
 async function collect(peers: readonly MemberClient[], limit: AbortSignal): Promise<ReadonlyMap<number, Report>> {
   const reports = new Map<number, Report>();
+  const writers = new Set(followedWriters(peers).map(({ endpoint }) => endpoint.pod));
   const askUntilItAnswers = async (peer: MemberClient): Promise<void> => {
     while (!limit.aborted) {
       const answer = await get(peer, "/report");
       if (answer !== undefined) {
-        reports.set(peer.endpoint.ordinal, reportSchema.parse(answer));
+        const report = reportSchema.parse(answer);
+        reports.set(peer.endpoint.ordinal, {
+          ...report,
+          received: report.received.filter(({ writer }) => writers.has(writer)),
+        });
         return;
       }
       await sleep(pauseMs);
     }
     log("warn", "a peer does not tell what it measured", { peer: peer.endpoint.pod });
   };
-  await Promise.all(peers.map(askUntilItAnswers));
+  // Each report has an entry for every peer, so a large network must not deliver them all at once.
+  const left = peers.values();
+  const work = async (): Promise<void> => {
+    for (const peer of left) await askUntilItAnswers(peer);
+  };
+  await Promise.all(Array.from({ length: mostReportsAtOnce }, work));
   return reports;
 }
 

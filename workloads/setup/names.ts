@@ -1,6 +1,9 @@
 import { lookup } from "node:dns/promises";
 import { setTimeout as delay } from "node:timers/promises";
 
+/** Every pod does these lookups, so a large Service is sampled. Its pods' names come from the same records as its addresses. */
+const mostNames = 32;
+
 /** Returns the number of addresses of a name. A name that does not resolve yet has none. */
 const countAddresses = async (name: string): Promise<number> =>
   (await lookup(`${name}.`, { all: true }).catch(() => [])).length;
@@ -13,8 +16,8 @@ const countAddresses = async (name: string): Promise<number> =>
  */
 export async function waitForNames(services: Readonly<Record<string, number>>, count = countAddresses): Promise<void> {
   for (const [domain, pods] of Object.entries(services)) {
-    while ((await count(domain)) < pods) await delay(250);
-    for (let ordinal = 0; ordinal < pods; ordinal += 1) {
+    while ((await count(domain)) < pods) await delay(Math.max(250, 5 * pods));
+    for (let ordinal = 0; ordinal < pods; ordinal += Math.ceil(pods / mostNames)) {
       while ((await count(`${domain.split(".")[0]}-${ordinal}.${domain}`)) === 0) await delay(250);
     }
   }

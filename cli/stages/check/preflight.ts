@@ -8,6 +8,7 @@ import { changesLinks, changesNodes, faultsNeed, hitsByAgent } from "../../../co
 import { mostMembers } from "../../../schema/actions.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
+import { tolerationsOf } from "../../../schema/placement.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 import { versionsOf } from "../../../schema/upgrades.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
@@ -18,7 +19,7 @@ import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
 import { agentCheck, chaosMeshCheck, memberAgentCheck } from "../../../targets/preflight/link-access.ts";
 import { nameCheck } from "../../../targets/preflight/name-check.ts";
 import { needsOf } from "../../../targets/preflight/needs.ts";
-import { processorCheck } from "../../../targets/preflight/processors.ts";
+import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
 import { powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { targetTraits } from "../../../targets/registry.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
@@ -34,13 +35,15 @@ export async function preflightChecks(
   const graph = await sampleGraph(atItsLargest(experiment), { run: "sample", target: { ...traits, images } });
   const config = kubeConfigOf(connection);
   const namespace = namespaceOf(experiment.name);
-  const free = await freeCapacityOf(config, [namespace, agentNamespaceOf(namespace)]);
+  const free = await freeCapacityOf(config, [namespace, agentNamespaceOf(namespace)], tolerationsOf(experiment));
+  const { items: nodes } = await answered(config, () => coreApi(config).listNode());
+  const needs = needsOf(graph);
   const checks = [
-    ...capacityChecks(needsOf(graph), free, whereOptions(chosen)),
+    ...capacityChecks(needs, free, whereOptions(chosen), chosen.settings.options.autoscaling === "true"),
     await nameCheck(config, graph, experiment.name),
     ...(await secretChecks(config, experiment)),
     ...(changesLinks(experiment) ? [await linkCheck(traits, config, experiment.name, images)] : []),
-    ...(faultsNeed(experiment, "x86-64") ? [await processorCheck(config)] : []),
+    ...nodeChecks(experiment, needs.images, { version: free.version, nodes }),
     ...(hitsByAgent(experiment)
       ? [await memberAgentCheck(config, agentObjects(namespace, images, changesNodes(experiment)))]
       : []),

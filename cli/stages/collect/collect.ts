@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { namespaceOf } from "../../../components/names.ts";
+import type { NodeIncident } from "../../../schema/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { askAgain } from "../../cluster/cluster-client.ts";
@@ -9,19 +10,28 @@ import { describeEnvironment } from "./environment.ts";
 import { askThrough, observedFiles } from "./observed.ts";
 
 /** Downloads the results, metrics and traces of a completed run, and returns the run folder. */
-export async function collect(request: RunRequest, conductor: ConductorClient, completed: RunStatus): Promise<string> {
+export async function collect(
+  request: RunRequest,
+  conductor: ConductorClient,
+  completed: RunStatus,
+  incidents: readonly NodeIncident[],
+): Promise<string> {
   const { loaded, run, console } = request;
   const kubeconfig = kubeConfigOf(request.target.connection);
   const namespace = namespaceOf(loaded.experiment.name);
   const folder = join(request.results, loaded.experiment.name, run);
   const retry = retryOptions(request);
-  const environment = await askAgain(() => describeEnvironment(kubeconfig, namespace, request.target), retry);
   // A run can be collected long after its end.
   const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
+  const window = { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs };
+  const environment = await askAgain(
+    () => describeEnvironment(kubeconfig, namespace, request.target, { ...window, incidents }),
+    retry,
+  );
   const observed = await observedFiles(
     askThrough(kubeconfig, namespace),
     loaded.experiment,
-    { run, window: { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs } },
+    { run, window },
     console.warn,
   );
   const described = { "environment.json": `${JSON.stringify(environment, null, 2)}\n` };

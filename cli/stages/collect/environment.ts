@@ -1,14 +1,26 @@
 import type { KubeConfig } from "@kubernetes/client-node";
+import type { NodeIncident } from "../../../schema/node-incidents.ts";
+import { zoneLabel } from "../../../schema/places.ts";
 import { type Environment, environmentSchema } from "../../../schema/results.ts";
 import { coreApi, serverVersion } from "../../../targets/kube-client.ts";
 import { lastingStatuses } from "../../../workloads/conductor/pod.ts";
+import { failureBetween } from "../../cluster/node-health.ts";
+import { podsOn } from "../load/node-watch.ts";
 import type { PreparedTarget } from "../prepare/target.ts";
+
+/** The time of a run, and the failures of nodes that were seen in it. */
+interface Watched {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly incidents: readonly NodeIncident[];
+}
 
 /** Describes the place of a run: cluster, nodes, images with the digests that really run, versions of all programs. */
 export async function describeEnvironment(
   config: KubeConfig,
   namespace: string,
   target: PreparedTarget,
+  { fromMs, toMs, incidents }: Watched,
 ): Promise<Environment> {
   const api = coreApi(config);
   const [kubernetes, nodes, pods] = await Promise.all([
@@ -23,6 +35,13 @@ export async function describeEnvironment(
       images.set(`${status.name} ${status.image}`, { name: status.name, image: status.image, digest });
     }
   }
+  const unseen = nodes.items.flatMap((object) => {
+    const failure = failureBetween(object, fromMs, toMs);
+    if (failure === undefined || incidents.some(({ node }) => node === failure.node)) return [];
+    const own = podsOn(failure.node, pods.items);
+    return own.length === 0 ? [] : { ...failure, pods: own };
+  });
+  const nodeIncidents = [...incidents, ...unseen];
   return environmentSchema.parse({
     target: target.connection.name,
     context: target.connection.context,
@@ -34,7 +53,9 @@ export async function describeEnvironment(
       kernel: node.status?.nodeInfo?.kernelVersion ?? "",
       os: node.status?.nodeInfo?.osImage ?? "",
       runtime: node.status?.nodeInfo?.containerRuntimeVersion ?? "",
+      zone: node.metadata?.labels?.[zoneLabel],
     })),
+    ...(nodeIncidents.length > 0 && { nodeIncidents }),
     images: [...images.values()].sort((a, b) => a.name.localeCompare(b.name)),
     versions: target.versions,
     kubernetesPlugin: "official",

@@ -85,9 +85,11 @@ async function findFailure(
     );
   };
   while (!stop.aborted) {
+    const beganMs = performance.now();
     const failure = await failureNow().catch(() => undefined); // Pulumi reports an unreachable cluster
     if (failure !== undefined) return failure;
-    await delay(pollMs, undefined, { signal: stop }).catch(() => undefined); // an abort ends the loop
+    const pauseMs = Math.max(pollMs, Math.min(10_000, 5 * (performance.now() - beganMs))); // listing a large network is expensive
+    await delay(pauseMs, undefined, { signal: stop }).catch(() => undefined); // an abort ends the loop
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 import type { CoreV1Api, CoreV1Event, V1Pod } from "@kubernetes/client-node";
-import { plural } from "../../../analysis/report/format.ts";
+import { mostListed, plural } from "../../../analysis/report/format.ts";
 import { podShell } from "../../../schema/run.ts";
 import { isReady } from "../../cluster/pods.ts";
 import type { Console } from "../../terminal/console.ts";
@@ -23,6 +23,9 @@ const patienceMs = 5_000;
 /** Controllers try again at once; a warning that is not repeated for this long has passed. */
 const lastingMs = 2_000;
 
+/** A large network changes at every look, which would flood a log. */
+const logEveryMs = 15_000;
+
 type Api = Pick<CoreV1Api, "listNamespacedPod" | "listNamespacedEvent">;
 type Speaker = Pick<Console, "info" | "live" | "terminal" | "warn">;
 
@@ -38,7 +41,7 @@ export function deploymentWatch(
 ): () => Promise<Seen> {
   const beganAtMs = now();
   const newDelays = delayMemory();
-  let progress = "";
+  let [progress, shownAtMs] = ["", Number.NEGATIVE_INFINITY];
   return async () => {
     const [{ items: pods }, { items }] = await Promise.all([
       api.listNamespacedPod({ namespace }),
@@ -53,8 +56,9 @@ export function deploymentWatch(
       console.warn(`${object}${more} cannot start: ${why}`);
     }
     const current = `${pods.filter(isUp).length} of ${plural(pods.length, "pod")} ready`;
-    if (pods.length > 0 && current !== progress) {
-      progress = current;
+    const isDue = console.terminal || pods.length <= mostListed || now() - shownAtMs >= logEveryMs;
+    if (pods.length > 0 && current !== progress && isDue) {
+      [progress, shownAtMs] = [current, now()];
       if (console.terminal) console.live(current);
       else console.info(current);
     }

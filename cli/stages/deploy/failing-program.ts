@@ -143,6 +143,9 @@ const failedInitContainers = (pod: V1Pod): V1ContainerStatus[] =>
 const notThere =
   /executable file not found|no such file or directory|permission denied|exec format error|not a directory/i;
 
+/** Messages of a runtime that gave up on the container, or on its sandbox, because the node was too slow. */
+const timedOut = /context (deadline exceeded|canceled)|namespace path: /;
+
 function endOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | undefined {
   const { state, lastState, restartCount } = container;
   const end = state?.running === undefined ? (state?.terminated ?? lastState?.terminated) : undefined;
@@ -150,6 +153,11 @@ function endOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | 
   const { reason = "Error", exitCode, message = "" } = end;
   const isFinal = restartCount >= mostCrashes;
   if (reason === "StartError" || reason === "ContainerCannotRun") {
+    if (timedOut.test(message)) {
+      const remedy =
+        "The node is overloaded, and Kubernetes tries again. If this goes on, use fewer members or more nodes.";
+      return { container, reason, state: "not started", isFinal, found: "timed out while starting", remedy };
+    }
     const why = message.replace(/^.*?(?=exec: )/s, "").replace(/: unknown$/, "");
     return {
       ...{ container, reason, state: "not started", isFinal: isFinal || notThere.test(message) },

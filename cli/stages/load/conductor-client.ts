@@ -44,13 +44,13 @@ export function conductorOf(
 /** The conductor as the command line sees it. */
 export class ConductorClient {
   readonly #run: string;
-  readonly #ask: (path: string, method?: string) => Promise<ProxiedAnswer>;
+  readonly #ask: (path: string, method?: string, body?: string) => Promise<ProxiedAnswer>;
 
   constructor(config: KubeConfig, place: ProxiedPort, { id, token }: { readonly id: string; readonly token: string }) {
     const headers = { [runTokenHeader]: token };
     this.#run = id;
-    this.#ask = (path, method = "GET") =>
-      askProxied(config, place, { method, path: `/v1/runs/${id}/${path}`, headers });
+    this.#ask = (path, method = "GET", body) =>
+      askProxied(config, place, { method, path: `/v1/runs/${id}/${path}`, headers, body });
   }
 
   /**
@@ -59,13 +59,18 @@ export class ConductorClient {
    * @throws ServiceUnreachable while the conductor does not answer: it may have the run
    */
   async status(): Promise<RunStatus | undefined> {
-    const body = await this.#find("status");
+    const body = await this.#find("status?brief");
     return body && parse(runStatusSchema, body, "status");
   }
 
   /** Ends the run's faults at once: nobody waits for its results any more. */
   async stop(): Promise<void> {
     await this.#ask("stop", "POST");
+  }
+
+  /** Ends a run that is already invalid, if it is still warming up. Its results are kept. */
+  async endInWarmUp(reason: string): Promise<void> {
+    await this.#ask("end", "POST", JSON.stringify({ reason }));
   }
 
   /** Specification of the run; call it once there is a status. */
@@ -123,7 +128,9 @@ export class ConductorClient {
     const { status, body } = await this.#ask(path);
     if (status === 404) return undefined;
     if (status !== 200) {
-      const Failure = status >= 500 ? ServiceUnreachable : RunFailure;
+      // The API server answers for the conductor when it throttles requests, or when a token has just expired.
+      const isRejected = status === 429 || (status === 401 && /"kind": ?"Status"/.test(body.toString()));
+      const Failure = status >= 500 || isRejected ? ServiceUnreachable : RunFailure;
       throw new Failure(
         `run ${this.#run}: the conductor answered ${status} for ${path}: ${body.toString().slice(0, 300)}`,
       );

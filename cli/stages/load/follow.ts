@@ -21,9 +21,14 @@ export async function followRun(
   let hasStarted = false;
   let spec: RunSpec | undefined;
   let lastLineMs = 0;
+  const shown = new Set<string>();
   const steady = smoothRates();
   for (;;) {
     const status = await conductor.status().catch(() => undefined); // not up yet, or restarting: asked again
+    for (const notice of status?.notices ?? []) {
+      if (!shown.has(notice)) console.warn(notice);
+      shown.add(notice);
+    }
     if (status?.state === "complete" && status.problem === undefined) return status;
     if (status !== undefined && status.startAtMs !== null) {
       if (!hasStarted) {

@@ -1,7 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { conductorName, namespaceOf } from "../../../components/names.ts";
 import { runDeadlineSeconds } from "../../../components/workload/run-spec.ts";
-import { RunFailure } from "../../../schema/errors.ts";
+import { messageOf, RunFailure } from "../../../schema/errors.ts";
+import { incidentText } from "../../../schema/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run.ts";
 import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { askAgain } from "../../cluster/cluster-client.ts";
@@ -12,6 +13,7 @@ import { type ConductorClient, conductorOf } from "./conductor-client.ts";
 import { driverError } from "./driver-error.ts";
 import { mayHaveResults, stopFailed } from "./failed-run.ts";
 import { followRun } from "./follow.ts";
+import { NodeWatch, nodeApi } from "./node-watch.ts";
 
 /** @throws RunFailure if the stack has no root secret, from which the run's token is derived */
 export const conductorFor = async ({ stack, target, loaded, run }: RunRequest): Promise<ConductorClient> =>
@@ -27,25 +29,38 @@ interface ActiveRun {
 }
 
 /**
- * Shows progress until the load ends, and stops the load on an interrupt or a failure.
+ * Shows progress and watches the nodes until the load ends, and stops the load on an interrupt or a failure.
  *
- * @returns the final status, and the error if the run failed but has results to judge
+ * @returns the final status, the failures of nodes, and the error if the run failed but has results to judge
  */
 export async function superviseLoad(request: RunRequest, { conductor, journal, deployed, loadStarted }: ActiveRun) {
   const { console, signals } = request;
   const over = new AbortController();
   const stopLoad = () => void conductor.stop().catch(() => undefined); // without a conductor there are no faults
   signals.command.addEventListener("abort", stopLoad, { once: true });
+  const api = nodeApi(kubeConfigOf(request.target.connection));
+  const nodes = new NodeWatch(api, namespaceOf(request.loaded.experiment.name), journal.console.warn);
+  void nodes.run(over.signal);
+  const onStart = () => {
+    loadStarted.abort();
+    nodes.record((text) => void conductor.endInWarmUp(text).catch(() => undefined)); // its own node may have failed
+  };
   try {
     const completed = await Promise.race([
-      followRun(notedConductor(conductor, journal), console, () => loadStarted.abort(), over.signal),
+      followRun(notedConductor(conductor, journal), { ...console, warn: journal.console.warn }, onStart, over.signal),
       deployed.then(() => untilComplete(request, conductor)),
     ]);
     signals.command.throwIfAborted(); // an interrupted run also reports "complete"
-    return { completed, failure: undefined };
+    await nodes.settle(signals.command);
+    return { completed, incidents: nodes.incidents, failure: undefined };
   } catch (failure) {
     await deployed.catch(() => undefined); // lets Pulumi write its state first
-    return { completed: await endFailed(failure, request, conductor, loadStarted.signal.aborted), failure };
+    const completed = await endFailed(failure, request, conductor, loadStarted.signal.aborted).catch((error) => {
+      const [incident] = nodes.incidents;
+      if (incident === undefined || signals.command.aborted) throw error;
+      throw new RunFailure(`run ${request.run} failed after ${incidentText(incident)}: ${messageOf(error)}`);
+    });
+    return { completed, incidents: nodes.incidents, failure };
   } finally {
     over.abort();
     signals.command.removeEventListener("abort", stopLoad);

@@ -13,10 +13,10 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::agent::{Agent, Reports};
-use crate::disturber::PodSettings;
 use crate::log;
 use crate::members::{self, Hit};
 use crate::pulse::{INTERVAL, Pulse, Pulses};
+use crate::wanted::Wanted;
 
 /// A client that says nothing for longer is gone.
 const SILENCE: Duration = Duration::from_secs(10);
@@ -30,8 +30,11 @@ const LONGEST_HELLO: usize = 4096;
 struct Request {
     id: u64,
     hello: Option<Hello>,
-    set: Option<Set>,
+    set: Option<Wanted>,
     report: Option<bool>,
+    /// Leaves the counts of single links out of a report.
+    #[serde(default)]
+    brief: bool,
     beat: Option<bool>,
     hit: Option<members::Wanted>,
     seen: Option<bool>,
@@ -44,12 +47,6 @@ struct Hello {
     /// This connection is for a fault of one member, not for links.
     #[serde(default)]
     member: bool,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Set {
-    pods: Vec<PodSettings>,
 }
 
 pub struct Control {
@@ -211,15 +208,25 @@ impl Control {
         };
         let id = request.id;
         match request {
+            Request { set: Some(wanted), .. } => {
+                match wanted.pods().and_then(|pods| agent.set(pods, &self.pulses, pulse)) {
+                    Ok(problems) => json!({ "id": id, "problems": problems }),
+                    Err(error) => json!({ "id": id, "error": error }),
+                }
+            }
             Request {
-                set: Some(Set { pods }),
+                report: Some(true),
+                brief,
                 ..
-            } => match agent.set(pods, &self.pulses, pulse) {
-                Ok(problems) => json!({ "id": id, "problems": problems }),
-                Err(error) => json!({ "id": id, "error": error }),
-            },
-            Request { report: Some(true), .. } => {
-                let Reports { cpu_ms, pods, problems } = agent.report(pulse);
+            } => {
+                let Reports {
+                    cpu_ms,
+                    mut pods,
+                    problems,
+                } = agent.report(pulse);
+                if brief {
+                    pods.values_mut().for_each(|report| report.links.clear());
+                }
                 json!({ "id": id, "cpuMs": cpu_ms, "pods": pods, "problems": problems })
             }
             Request { beat: Some(true), .. } => json!({ "id": id }),

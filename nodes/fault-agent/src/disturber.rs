@@ -7,7 +7,7 @@ use std::net::{Ipv4Addr, UdpSocket};
 use std::os::fd::AsFd;
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use crate::nftables::{Handover, Table};
 use crate::packet_fate::{Counts, Decision, Link, LinkSettings, Random, Time};
@@ -26,8 +26,7 @@ const MOST_UNREAD: Time = 10 * MILLISECOND;
 const LETTING_GO: Time = 1000 * MILLISECOND;
 
 /// The wanted state of a pod.
-#[derive(Clone, Debug, Deserialize, PartialEq)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct PodSettings {
     pub pod: String,
     pub uid: String,
@@ -50,7 +49,7 @@ pub struct Options {
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
-    links: BTreeMap<Ipv4Addr, Counts>,
+    pub links: BTreeMap<Ipv4Addr, Counts>,
     sent: Sent,
     #[serde(flatten)]
     probes: ReceiverReport,

@@ -16,6 +16,7 @@ mod queue;
 mod settings;
 mod supervisor;
 mod sys;
+mod wanted;
 
 use std::io::{self, Write};
 use std::net::{Ipv4Addr, TcpListener};

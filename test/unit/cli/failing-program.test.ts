@@ -74,6 +74,13 @@ test("a program that does not get ready is told after some minutes, with its las
   expect(await textFor("", [running], image, { warnings: beside, minutes: 9 })).toBeUndefined();
 });
 
+test("a start that an overloaded node gave up is not blamed on the command", async () => {
+  const message = "runc create failed: namespace path: lstat /proc/0/ns/ipc: no such file or directory";
+  const starts = (times: number) => textFor("", [pod(times, undefined, { reason: "StartError", message })]);
+  expect(await starts(1)).toBeUndefined();
+  expect(await starts(5)).toMatch(/timed out while starting\.\n {2}The node is overloaded/);
+});
+
 test("a program that its image does not have is told at the first attempt; one that needs more memory by name", async () => {
   const message =
     'failed to create containerd task: runc create failed: exec: "nod": executable file not found in $PATH: unknown';

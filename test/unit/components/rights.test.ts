@@ -42,6 +42,7 @@ test("accounts have the rights that the manual lists, and no others", async () =
   const graphs = [
     ...[...systemNames(), "custom-upgrade", "kv-observed"].map((name) => () => graphOf(`${name}.yaml`, {})),
     () => graphOf("kv.yaml", { faults: "[{at: 5s, kind: wipe, target: {role: follower}}]", "observe.logs": "true" }),
+    () => graphOf("kv.yaml", { faults: "[{at: 5s, kind: kill, target: {zone: a}}]" }),
     () => graphOf("custom.yaml", { "network.setup": "{command: [init]}" }),
     () => graphOf("kv-partition.yaml", {}, { networkFaults: "chaos-mesh" }),
   ];

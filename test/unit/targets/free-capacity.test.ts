@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import { KubeConfig } from "@kubernetes/client-node";
 import { afterEach, expect, test } from "vitest";
 import { EnvironmentError } from "../../../schema/errors.ts";
+import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
 import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
 
 /** Reads a cluster from an API server that answers as Kubernetes does. Proves nothing about a real one. */
@@ -43,6 +44,42 @@ async function clusterThat(answer: (path: string) => { readonly code: number; re
   );
   return config;
 }
+
+test("volume attachments that a driver's limit leaves are counted over the nodes that take pods", async () => {
+  const attached = [{ name: "kubernetes.io/csi/ebs^vol-1" }, { name: "kubernetes.io/csi/other^vol-2" }];
+  const limited = (name: string) => ({
+    metadata: { name },
+    spec: { drivers: [{ name: "ebs", allocatable: { count: 31 } }] },
+  });
+  const more: Readonly<Record<string, object>> = {
+    "/api/v1/nodes": {
+      items: [
+        { ...node("one"), status: { ...node("one").status, volumesAttached: attached } },
+        node("two", { unschedulable: true }),
+      ],
+    },
+    "/apis/storage.k8s.io/v1/csinodes": { items: [limited("one"), limited("two")] },
+    "/apis/storage.k8s.io/v1/storageclasses": {
+      items: ["ebs", "nfs"].map((name) => ({ metadata: { name }, provisioner: name })),
+    },
+  };
+  const config = await clusterThat((path) => ({ code: 200, body: more[path] ?? answers[path] ?? { items: [] } }));
+  const free = await freeCapacityOf(config, []);
+  expect(free.storageClasses.map(({ attachments }) => attachments)).toEqual([30, undefined]);
+  const statusOf = (volumes: number, name: string, autoscales = false) =>
+    capacityChecks(
+      { pods: [], images: [], volumes: Array(volumes).fill(1), storageClasses: [name] },
+      free,
+      "",
+      autoscales,
+    ).find((check) => check.name === "volume attachments")?.status;
+  expect([statusOf(30, "ebs"), statusOf(31, "ebs"), statusOf(31, "ebs", true), statusOf(31, "nfs")]).toEqual([
+    "ok",
+    "fail",
+    "warn",
+    undefined,
+  ]);
+});
 
 test("the room of nodes that take pods is what others leave, and experiments among them are named", async () => {
   const config = await clusterThat((path) => ({ code: 200, body: answers[path] ?? { items: [] } }));

@@ -96,8 +96,8 @@ describe("a cluster", () => {
     expect(await calls()).toEqual([
       "version --output=json",
       "profile list --output=json",
-      `start --profile=orrery --driver=docker${process.getuid?.() === 0 ? " --force" : ""} --output=json ` +
-        "--cpus=4 --memory=4096mb --disk-size=65536mb --nodes=1 --cni=auto " +
+      `start --profile=orrery --driver=docker${process.getuid?.() === 0 ? " --force" : ""} ` +
+        "--container-runtime=containerd --output=json --cpus=4 --memory=4096mb --disk-size=65536mb --nodes=1 --cni=auto " +
         "--addons=ingress,storage-provisioner,default-storageclass --feature-gates=MaxUnavailableStatefulSet=true " +
         "--keep-context=true --wait=all",
       "addons list --output=json --profile=orrery",
@@ -147,12 +147,14 @@ describe("a cluster", () => {
 
   test("options reach the command line", () => {
     const options = { nodes: "3", cni: "calico", kubernetes: "v1.33.1", mount: "/here:/there", memory: "8g" };
-    expect(startArgs(minikubeOptionsOf({ images: {}, options }))).toEqual(
+    expect(startArgs(minikubeOptionsOf({ images: {}, options }), true)).toEqual(
       expect.arrayContaining([
+        "--container-runtime=containerd",
         ...["--nodes=3", "--cni=calico", "--kubernetes-version=v1.33.1", "--memory=8192mb"],
         ...["--mount", "--mount-string=/here:/there"],
       ]),
     );
+    expect(startArgs(minikubeOptionsOf({ images: {}, options }), false).join()).not.toContain("--container-runtime");
   });
 
   test("wrong options are all told at once", () => {

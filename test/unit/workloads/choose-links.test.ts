@@ -14,7 +14,7 @@ const members = (count: number) =>
 const chosen = (choice: LinkChoice, count = 5, seed = 1): string[] => {
   const links = chooseLinks(choice, members(count), seededRandom(seed));
   if (typeof links === "string") throw new Error(links);
-  return links.map(({ from, to }) => `${from.slice(3)}>${to.slice(3)}`).sort();
+  return [...links].map(({ from, to }) => `${from.slice(3)}>${to.slice(3)}`).sort();
 };
 
 test("links are named by role, ordinal and direction", () => {

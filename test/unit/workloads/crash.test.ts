@@ -45,7 +45,16 @@ class Kubelet implements FaultKubernetes {
     const ready = this.state === "runs";
     const killed = this.state === "killed";
     const other = { cpu: [], appliedCpu: new Map(), claims: ["data-kv-0"], revision: null, set: null, trouble: null };
-    return { name, uid, ready, killed, ended: this.ended, restarts, ...other };
+    return {
+      name,
+      uid,
+      ready,
+      killed,
+      ended: this.ended,
+      exitCode: this.ended === undefined ? undefined : 137,
+      restarts,
+      ...other,
+    };
   };
 
   lastState: Kubernetes["lastState"] = async (namespace, pod) => {
@@ -79,14 +88,18 @@ class Kubelet implements FaultKubernetes {
     }
   }
 
+  /** What the runtime and the kernel report of a kill for memory. */
+  reason = "OOMKilled";
+  oomKills: number | null = null;
+
   /** The agent of its node. */
   byAgent: HitByAgent = async (_, fault) => {
     if (fault === "memory" && this.obeys) {
-      Object.assign(this, { ended: "OOMKilled", restarts: this.restarts + 1 });
+      Object.assign(this, { ended: this.reason, restarts: this.restarts + 1 });
     } else if (fault === "power") this.state = "stopped";
     const tell = async () => {
       if (fault === "power") await this.#killWhenDeleted();
-      return { killed: 1, volumes: [{ name: "pvc-1", isCut: this.obeys }] };
+      return { killed: 1, oomKills: this.oomKills, volumes: [{ name: "pvc-1", isCut: this.obeys }] };
     };
     return {
       seen: async (schema) => schema.parse(await tell()),
@@ -222,6 +235,15 @@ test("a member that was killed for memory comes back in its pod, which says so",
     applied: false,
     reason: "the pods' status did not say OOMKilled",
   });
+});
+
+test.each([
+  [1, true],
+  [0, false],
+  [null, false],
+])("if systemd hides the reason and the kernel counts %s OOM kills, the proof is %s", async (oomKills, applied) => {
+  Object.assign(kubelet, { reason: "Error", oomKills, overMs: 500 });
+  expect(await killed([], "memory")).toMatchObject({ applied, members: [{ ended: "Error", exitCode: 137 }] });
 });
 
 test("the last state of a pod is told by a watch, and the end of the run does not disturb anybody later", async () => {

@@ -200,3 +200,15 @@ test("with stopOnViolation, a reported violation ends the load and the faults, a
   expect((await stage.status(spec.run)).problem).toBeUndefined();
   expect((await stage.workerResult(spec.run)).phases.map(({ name }) => name)).toEqual(["warmup", "measure"]);
 });
+
+test("a member that is absent during the warm-up ends the run there, and no fault is injected", async () => {
+  const phases = { warmupMs: 600_000, measureMs: 600_000, cooldownMs: 0 };
+  const spec = stage.publish({ phases, faults: [{ index: 0, kind: "kill", atMs: 0, target: { ordinals: [2] } }] });
+  stage.kubernetes.pods.delete("kv-1");
+  const conductor = await stage.startConductor();
+  const driver = await stage.startDriver(spec);
+  expect(await driver.exitCode(), driver.output).toBe(0);
+  const { endedInWarmUp, faults } = await stage.untilComplete(spec.run, conductor);
+  expect(endedInWarmUp).toMatch(/^pod .*kv-1.*: absent when the load began$/);
+  expect([faults[0]?.actedAtMs, stage.kubernetes.deletions]).toEqual([null, []]);
+});

@@ -2,11 +2,13 @@ import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { LinkSet } from "../../../schema/link-set.ts";
 import { linkShapeSchema } from "../../../schema/links.ts";
 import type { RunSpec } from "../../../schema/run.ts";
 import type { PlacedPod } from "../../../workloads/conductor/kubernetes-objects.ts";
 import { AgentConnection, type WantedPod } from "../../../workloads/conductor/network/agent-connection.ts";
 import { LinkControl } from "../../../workloads/conductor/network/control.ts";
+import { expandGroups } from "./support/agent-requests.ts";
 
 /** Plays the agent of a node: takes states and says that they hold. */
 class Agent {
@@ -17,6 +19,7 @@ class Agent {
   problems: Readonly<Record<string, string>> = {};
   /** What it says of pods when it is told of them. */
   refusals: Readonly<Record<string, string>> = {};
+  /** The connections for links. */
   readonly sockets = new Set<Socket>();
   readonly server: Server = createServer((socket) => this.#serve(socket));
 
@@ -27,15 +30,14 @@ class Agent {
   }
 
   #serve(socket: Socket): void {
-    this.sockets.add(socket);
     socket.on("error", () => undefined); // the test ends it
     socket.on("close", () => {
-      this.sockets.delete(socket);
-      this.state = [];
+      if (this.sockets.delete(socket)) this.state = [];
     });
     createInterface({ input: socket }).on("line", (line) => {
       const { id, ...request } = JSON.parse(line);
-      if (request.set !== undefined) this.state = request.set.pods;
+      if (request.set !== undefined) this.state = expandGroups(request.set);
+      if (request.hello !== undefined && !request.hello.member) this.sockets.add(socket);
       if (request.beat === true) this.beats += 1;
       const answer =
         request.hello !== undefined
@@ -55,11 +57,9 @@ let pods: PlacedPod[] | Promise<PlacedPod[]>;
 /** Times that pods were asked for. */
 let listed = 0;
 
-const kubernetes = {
-  placedPods: async (): Promise<PlacedPod[]> => {
-    listed += 1;
-    return await pods;
-  },
+const placedPods = async (): Promise<PlacedPod[]> => {
+  listed += 1;
+  return await pods;
 };
 const dependencies = { token: "secret", now: () => performance.now() };
 const spec = {
@@ -83,7 +83,7 @@ beforeEach(async () => {
   agent = new Agent();
   pods = [pod(0), pod(1), pod(2)];
   const agents = { host: "127.0.0.1", port: await agent.listen() };
-  control = new LinkControl({ spec, agents, kubernetes, ...dependencies });
+  control = new LinkControl({ spec, agents, placedPods, ...dependencies });
   await until(() => agent.state.length).toBe(3);
 });
 
@@ -96,13 +96,13 @@ const delay = linkShapeSchema.parse({ delayMs: 50 });
 const cut = linkShapeSchema.parse({ cut: true });
 
 test("faults on one link add up, and end one by one", async () => {
-  await control.put(0, [{ from: "kv-0", to: "kv-1" }], delay);
+  await control.put(0, new LinkSet([{ from: "kv-0", to: "kv-1" }]), delay);
   await control.put(
     1,
-    [
+    new LinkSet([
       { from: "kv-0", to: "kv-1" },
       { from: "kv-2", to: "kv-1" },
-    ],
+    ]),
     delay,
   );
   expect(changed()).toEqual([
@@ -123,10 +123,10 @@ test("faults on one link add up, and end one by one", async () => {
 test("the pod that takes a member's place has its links, at both ends", async () => {
   await control.put(
     0,
-    [
+    new LinkSet([
       { from: "kv-0", to: "kv-1" },
       { from: "kv-1", to: "kv-0" },
-    ],
+    ]),
     cut,
   );
   expect([control.connects("kv-1", "kv-0"), control.connects("kv-1", "kv-2")]).toEqual([false, true]);
@@ -138,7 +138,7 @@ test("the pod that takes a member's place has its links, at both ends", async ()
 });
 
 test("a member's pod and the one that takes its place are measured apart, each only while its links are as asked", async () => {
-  await control.put(0, [{ from: "kv-0", to: "kv-1" }], delay);
+  await control.put(0, new LinkSet([{ from: "kv-0", to: "kv-1" }]), delay);
   pods = [pod(0), { ...pod(1), isLeaving: true }, pod(2)];
   const probed = () => agent.state.flatMap(({ probes }) => probes?.to.map(({ address }) => address) ?? []);
   await until(probed).not.toContain("198.18.0.1");
@@ -146,7 +146,7 @@ test("a member's pod and the one that takes its place are measured apart, each o
   agent.refusals = { "kv-1": "this node has no sandbox of it" };
   pods = [pod(0), pod(1, "9"), pod(2)];
   await until(changed).toEqual([{ from: "198.18.0.0", to: "kv-1", delayMs: 50, cut: false }]);
-  expect((await control.put(1, [{ from: "kv-2", to: "kv-1" }], delay)).problems).toEqual([]); // it is being made
+  expect((await control.put(1, new LinkSet([{ from: "kv-2", to: "kv-1" }]), delay)).problems).toEqual([]); // it is being made
   expect(probed()).not.toContain("198.18.0.9");
   agent.refusals = {};
   await until(probed).toContain("198.18.0.9");
@@ -162,7 +162,7 @@ test("a member's pod and the one that takes its place are measured apart, each o
 });
 
 test("an agent that is lost is noted, and the links are changed again once it is back", async () => {
-  await control.put(0, [{ from: "kv-0", to: "kv-1" }], cut);
+  await control.put(0, new LinkSet([{ from: "kv-0", to: "kv-1" }]), cut);
   const [first] = agent.sockets;
   first?.destroy();
   await until(() => first === undefined || agent.sockets.has(first)).toBe(false);
@@ -177,7 +177,7 @@ test("an agent that is lost again while links are changed is noted again", async
     socket?.destroy();
     await until(() => socket !== undefined && agent.sockets.has(socket)).toBe(false);
     await until(() => agent.state.length).toBe(3);
-    await control.put(fault, [{ from: "kv-0", to: "kv-1" }], cut);
+    await control.put(fault, new LinkSet([{ from: "kv-0", to: "kv-1" }]), cut);
   }
   const { problems } = await control.end();
   expect(problems.map(({ what }) => what)).toEqual([
@@ -208,7 +208,7 @@ test("pods that cannot be listed are a problem only when that lasts", async () =
 
 test("members without an agent are named together", async () => {
   pods = [0, 1, 2].map((ordinal) => ({ ...pod(ordinal, `1${ordinal}`), node: "n2" }));
-  await until(async () => (await control.put(0, [], cut)).problems).toEqual([
+  await until(async () => (await control.put(0, new LinkSet([]), cut)).problems).toEqual([
     "kv-0, kv-1, kv-2: there is no agent on n2",
   ]);
 });
@@ -232,11 +232,11 @@ test("where Chaos Mesh changes links, agents only measure, and rest while it doe
   };
   const chaosMesh = { put: async () => await settled.promise, lift, clear: async () => undefined };
   const agents = { host: "127.0.0.1", port, changedBy: "Chaos Mesh" as const };
-  control = new LinkControl({ spec, agents, kubernetes, chaosMesh, ...dependencies });
+  control = new LinkControl({ spec, agents, placedPods, chaosMesh, ...dependencies });
   const probes = () => agent.state.map(({ pod: from, probes: sent }) => [from, sent?.period]);
   await until(probes).toEqual([["kv-0", 0]]);
 
-  const putting = control.put(0, [{ from: "kv-1", to: "kv-0" }], delay);
+  const putting = control.put(0, new LinkSet([{ from: "kv-1", to: "kv-0" }]), delay);
   await until(probes).toEqual([["kv-0", undefined]]);
   settled.resolve();
   await putting;

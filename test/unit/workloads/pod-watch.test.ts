@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { PodRecord, WatchedPods } from "../../../schema/member-pods.ts";
+import { noticesOf } from "../../../workloads/conductor/interference.ts";
 import { type PodObject, podSchema } from "../../../workloads/conductor/pod.ts";
 import { PodWatch } from "../../../workloads/conductor/pod-watch.ts";
 
@@ -141,4 +142,18 @@ test("sidecars are recorded with their crashes, and init containers that are mea
   expect(pods).toMatchObject([
     { containers: [{ name: "kv" }, { name: "ipfs" }], ends: [{ container: "ipfs", ...panic }] },
   ]);
+});
+
+test("a pod for which the scheduler finds no node is recorded with the reason, but not at once", async () => {
+  const message = "0/3 nodes are available: 1 node(s) were unschedulable. preemption: 0/3 nodes are available.";
+  const { spec, ...pod } = podOf("kv-0", {
+    status: { conditions: [{ type: "PodScheduled", status: "False", message }] },
+  });
+  const pending = [{ ...pod, spec: { containers: spec.containers } }];
+  expect((await watched([pending])).pods[0]?.unschedulable).toBeUndefined();
+  const { pods } = await watched(Array.from({ length: 7 }, () => pending));
+  expect(noticesOf({ pods })).toEqual([
+    "pod kv-0: cannot be scheduled (0/3 nodes are available: 1 node(s) were unschedulable)",
+  ]);
+  expect(noticesOf(await watched([[podOf("kv-0")]], [...pods]))).toEqual([]);
 });

@@ -1,7 +1,6 @@
-import { lookup } from "node:dns/promises";
 import { z } from "zod";
 import type { PlannedMemberFault, RunSpec } from "../../../schema/run.ts";
-import { AgentConnection } from "../network/agent-connection.ts";
+import { AgentDirectory } from "../network/agent-directory.ts";
 import type { Pod } from "../pod.ts";
 
 /** A fault as an agent takes it; nodes/fault-agent/README.md has the protocol. */
@@ -29,9 +28,11 @@ export type HitByAgent = (pod: Pod, fault: AgentFault) => Promise<AgentHit>;
 
 /** The way to the agents of a run, which is refused where it has none. */
 export function agentsOf({ memberAgents: place }: Pick<RunSpec, "memberAgents">, token: string): HitByAgent {
-  return async ({ uid, node }, fault) => {
-    if (place === undefined) throw new Error("no agent of this run can reach it");
-    const agent = await agentOn(node, place, token);
+  const directory = place && new AgentDirectory(place, token);
+  return async ({ name, uid, node }, fault) => {
+    if (directory === undefined) throw new Error("no agent of this run can reach it");
+    if (node === undefined) throw new Error(`${name} has no node`);
+    const agent = await directory.connect(node, true);
     const ask = async <Seen>(request: object, schema: z.ZodType<Seen>) =>
       z.object({ seen: schema }).parse(await agent.ask(request)).seen;
     try {
@@ -45,17 +46,4 @@ export function agentsOf({ memberAgents: place }: Pick<RunSpec, "memberAgents">,
       release: (schema) => ask({ release: true }, schema).finally(() => agent.close()),
     };
   };
-}
-
-async function agentOn(
-  node: string | undefined,
-  { host, port }: NonNullable<RunSpec["memberAgents"]>,
-  token: string,
-): Promise<AgentConnection> {
-  for (const { address } of await lookup(host, { all: true })) {
-    const agent = await AgentConnection.open(address, port, token, true);
-    if (agent.node === node) return agent;
-    agent.close();
-  }
-  throw new Error(`there is no agent on ${node}`);
 }

@@ -3,6 +3,7 @@ import type { ConnectorModule } from "../../core/connector.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import type { Pod } from "../pod.ts";
 import type { HitByAgent } from "./by-agent.ts";
+import type { Locate } from "./locate.ts";
 import type { AskRole, RoleWatch } from "./role-watch.ts";
 
 /** The means to carry out a fault. */
@@ -15,6 +16,9 @@ export interface FaultContext {
   readonly role: AskRole;
   readonly rewire?: ConnectorModule["rewire"];
   readonly byAgent: HitByAgent;
+  readonly locate?: Locate;
+  /** Returns a pod as the run's watch last saw it. */
+  readonly watchedPod?: (name: string) => Promise<Pod | undefined>;
   /** Pods that faults of this run are hitting now; all of them share it. */
   readonly hit: Set<string>;
   /** By the UID of a pod, the fault that a crash of its member would end. All faults of the run share it. */

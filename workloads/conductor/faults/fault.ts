@@ -5,7 +5,7 @@ import { countOfTarget } from "../../../schema/faults.ts";
 import type { FaultEvidence, PlannedFault, PlannedMemberFault } from "../../../schema/run.ts";
 import type { Pod } from "../pod.ts";
 import { type Evidence, type FaultContext, type FaultProgram, type FaultTimes, observe } from "./context.ts";
-import { RoleWatch } from "./role-watch.ts";
+import { RoleWatch, sweepMs } from "./role-watch.ts";
 import { findVictims } from "./victims.ts";
 
 /** Roles are watched from a little before the act, so that they are known when it comes. */
@@ -21,7 +21,7 @@ export async function withEvidence(
 ): Promise<void> {
   const evidence: Evidence = earlier === undefined ? noEvidence(fault, plannedAtMs) : structuredClone(earlier);
   if (evidence.actedAtMs === null) evidence.plannedAtMs = plannedAtMs;
-  await waitUntil((event?.fromMs ?? plannedAtMs) - leadMs, context);
+  await waitUntil((event?.fromMs ?? plannedAtMs) - leadMs - sweepMs(context.spec.endpoints.length), context);
   await event?.near?.(); // polling the roles is a load on the members
   const watch = new RoleWatch(context.spec.endpoints, context.role, context.now);
   try {
@@ -31,6 +31,7 @@ export async function withEvidence(
       if (missing !== undefined) throw new Error(missing);
       evidence.plannedAtMs = context.now();
     }
+    if (evidence.actedAtMs === null) Object.assign(evidence, await context.locate?.(evidence));
     await carryOutNow(evidence, watch);
   } catch (error) {
     evidence.reason = messageOf(error);
@@ -63,7 +64,7 @@ export async function carryOut(
       if (evidence.members.length > 0) await kind.follow(context, evidence, watch);
     } finally {
       for (const { pod } of evidence.members) context.hit.delete(pod);
-      evidence.applied = evidence.members.filter(kind.hit).length === countOfTarget(fault.target);
+      evidence.applied = evidence.members.filter(kind.hit).length === countOfTarget(evidence.target ?? fault.target);
     }
   });
 }
@@ -101,15 +102,17 @@ async function act(
   evidence: Evidence,
   watch: RoleWatch,
 ): Promise<void> {
-  const victims = kind.holdBack ? [] : await findVictims(fault, times, context, watch);
+  const { target = fault.target } = evidence;
+  const victims = kind.holdBack ? [] : await findVictims({ ...fault, target }, times, context, watch);
   if (typeof victims === "string") {
     evidence.reason = victims;
     return;
   }
   const { namespace } = context.spec.pods;
   const pods: Pod[] = [];
-  for (const { endpoint, role } of victims) {
-    const pod = await context.kubernetes.pod(namespace, endpoint.pod);
+  const found = await Promise.all(victims.map(({ endpoint }) => context.kubernetes.pod(namespace, endpoint.pod)));
+  for (const [index, { endpoint, role }] of victims.entries()) {
+    const pod = found[index];
     if (pod === undefined) {
       evidence.reason = `there is no pod ${endpoint.pod} in ${namespace}`;
       return;
@@ -125,6 +128,7 @@ async function act(
       readyAtMs: null,
     });
   }
+  watch.focus(victims.map(({ endpoint }) => endpoint));
   evidence.leaderBefore = watch.leader() ?? null;
   evidence.actedAtMs = context.now();
   await context.save(evidence); // before the act: a conductor that dies now must not do it twice

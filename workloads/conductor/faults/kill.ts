@@ -8,14 +8,20 @@ import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
 const podPollMs = 100;
+/** The pods of a fault on more members than this are taken from the run's watch, to spare the API server. */
+const mostPolled = 5;
+/** The time for the command that crashes a member. A node starts the commands for many members slowly. */
+const execLimitMs = (members: number): number => 10_000 + 2_000 * Math.max(0, members - 1);
 
 /**
  * Has members crash and deletes their pods. It is proved when every pod that was meant is gone after a crash and was
  * replaced; it is over when the replacements are ready and a leader is known.
  */
 export const kill: FaultProgram = {
-  act: killBy(async ({ kubernetes, spec }, _, { name }, onStopped) =>
-    wordsOf(await kubernetes.exec(spec.pods.namespace, name, crash, { onOutput: onStopped })),
+  act: killBy(async ({ kubernetes, spec, hit }, _, { name }, onStopped) =>
+    wordsOf(
+      await kubernetes.exec(spec.pods.namespace, name, crash, { onOutput: onStopped, limitMs: execLimitMs(hit.size) }),
+    ),
   ),
   follow: followBy(noteReplacement),
   hit: ({ goneAtMs, replacementUid, crashed }) => goneAtMs !== null && replacementUid !== null && crashed !== false,
@@ -136,18 +142,17 @@ function noteReplacement(member: Member, pod: Pod | undefined, nowMs: number): v
 
 async function lookAtPods(context: FaultContext, evidence: Evidence, look: Look): Promise<void> {
   const { namespace } = context.spec.pods;
+  const watched = evidence.members.length > mostPolled && context.watchedPod;
+  const before = JSON.stringify(evidence.members);
   for (const member of evidence.members.filter(({ readyAtMs }) => readyAtMs === null)) {
     let pod: Pod | undefined;
     try {
-      pod = await context.kubernetes.pod(namespace, member.pod);
+      pod = await (watched ? watched(member.pod) : context.kubernetes.pod(namespace, member.pod));
     } catch (error) {
       observe(evidence, context, `pod ${member.pod} could not be looked at: ${messageOf(error)}`);
       continue;
     }
-    const before = JSON.stringify(member);
     look(member, pod, context.now());
-    if (JSON.stringify(member) !== before) {
-      await context.save(evidence);
-    }
   }
+  if (JSON.stringify(evidence.members) !== before) await context.save(evidence);
 }

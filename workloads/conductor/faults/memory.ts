@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
-import type { Pod } from "../pod.ts";
+import { killedExitCode, type Pod } from "../pod.ts";
 import { type Evidence, type FaultContext, type FaultProgram, observe } from "./context.ts";
 import { followBy } from "./kill.ts";
 
@@ -12,12 +12,14 @@ const follow = followBy((member, pod, nowMs) => {
   if (pod?.uid !== member.uid || !(pod.killed || pod.restarts > restarts)) return;
   member.goneAtMs ??= nowMs;
   if (pod.ended !== undefined) member.ended = pod.ended;
+  if (pod.exitCode !== undefined) member.exitCode = pod.exitCode;
   if (pod.ready && pod.restarts > restarts) member.readyAtMs = nowMs;
 });
 
 /**
  * Has members killed for the memory they use: the agent of the node lowers the limit of their containers. Kubernetes starts these
- * again in the same pod. It is proved by the reason that the pod's status gives for the end.
+ * again in the same pod. It is proved by the reason that the pod's status gives for the end. systemd may remove a container's control
+ * group before the runtime has read that reason; the proof is then SIGKILL together with an OOM kill in the pod's control group.
  */
 export const memory: FaultProgram = {
   act: async (context, evidence, pods, watch) => {
@@ -29,14 +31,17 @@ export const memory: FaultProgram = {
     await Promise.all([...pods.map((pod) => exhaust(context, evidence, pod)), follow(context, evidence, watch)]);
   },
   follow,
-  hit: ({ ended, goneAtMs }) => ended === killedForMemory && goneAtMs !== null,
+  hit: ({ ended, exitCode, oomKills = 0, goneAtMs }) =>
+    goneAtMs !== null && (ended === killedForMemory || (exitCode === killedExitCode && oomKills > 0)),
   unproved: `the pods' status did not say ${killedForMemory}`,
 };
 
 async function exhaust(context: FaultContext, evidence: Evidence, pod: Pod): Promise<void> {
   try {
     const hit = await context.byAgent(pod, "memory");
-    const { killed } = await hit.release(z.object({ killed: z.int() }));
+    const { killed, oomKills } = await hit.release(z.object({ killed: z.int(), oomKills: z.int().nullish() }));
+    const member = evidence.members.find(({ uid }) => uid === pod.uid);
+    if (member !== undefined && oomKills != null) member.oomKills = oomKills;
     observe(evidence, context, `the kernel killed ${killed} processes of ${pod.name}`);
   } catch (error) {
     evidence.reason = messageOf(error);

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Link } from "../../../schema/links.ts";
+import type { LinkSet } from "../../../schema/link-set.ts";
 import type { FaultEvidence, PlannedLinkFault } from "../../../schema/run.ts";
 import { seededRandom } from "../../core/random.ts";
 import { chooseLinks } from "../network/choose-links.ts";
@@ -30,7 +30,7 @@ export async function carryOutOnLinks(
   }
   await withEvidence(fault, times, context, undefined, async (evidence, watch) => {
     evidence.healedAtMs = null;
-    const links = await findLinks(fault, times, context, watch);
+    const links = await findLinks({ ...fault, links: evidence.choice ?? fault.links }, times, context, watch);
     if (typeof links === "string") evidence.reason = links;
     else if (context.links !== undefined) await hold(fault, links, context.links, { context, evidence, watch });
   });
@@ -50,22 +50,22 @@ interface Watched {
 
 async function hold(
   { index, shape, forMs }: PlannedLinkFault,
-  links: readonly Link[],
+  links: LinkSet,
   control: LinkControl,
   { context, evidence, watch }: Watched,
 ): Promise<void> {
-  evidence.links = [...links];
+  evidence.linkGroups = links.groups;
   evidence.leaderBefore = watch.leader() ?? null;
   evidence.actedAtMs = context.now();
   await context.save(evidence);
   const { atMs, problems } = await control.put(index, links, shape);
   evidence.actedAtMs = atMs;
-  observe(evidence, context, `${links.length} links changed`);
+  observe(evidence, context, `${links.size} links changed`);
   await watchLeader(atMs + forMs, { context, evidence, watch });
   const healed = await control.lift(index);
   evidence.healedAtMs = healed.atMs;
   observe(evidence, context, "the links are as before");
-  const failures = [...problems, ...healed.problems];
+  const failures = [...new Set([...problems, ...healed.problems])];
   evidence.applied = failures.length === 0 && healed.atMs - atMs >= forMs;
   if (!evidence.applied) evidence.reason = failures.join("; ") || "the run ended before the fault did";
 }
@@ -84,8 +84,8 @@ async function findLinks(
   { latestAtMs }: FaultTimes,
   { spec, now, over }: FaultContext,
   watch: RoleWatch,
-): Promise<Link[] | string> {
-  let links: Link[] | string = "no member answered";
+): Promise<LinkSet | string> {
+  let links: LinkSet | string = "no member answered";
   while (now() < latestAtMs && !over.aborted) {
     if (watch.complete) {
       const roles = new Map(watch.members().map(({ pod, role }) => [pod, role]));

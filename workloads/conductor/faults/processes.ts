@@ -18,8 +18,10 @@ for folder in /proc/[0-9]*; do
   case "$pid $name" in
     "1 "* | "$$ "*) ;;
     *" orrery-fault"*) kill -CONT "$pid" ;; # it measures the pod's links
-    *" busybox") shell="$shell $pid" ;;
-    *) ! kill -STOP "$pid" || victims="$victims $pid" ;; # not those of other users
+    *) # A member may run busybox too, but from another root file system.
+      if [ "$name" = busybox ] && [ "$folder/root" -ef "/proc/$$/root" ]; then shell="$shell $pid"
+      elif kill -STOP "$pid"; then victims="$victims $pid" # not those of other users
+      fi ;;
   esac
 done 2> /dev/null
 set -- $victims
@@ -49,9 +51,9 @@ asked() { # true when SIGTERM, which is signal 15, waits for one of them
   return 1
 }
 tries=0
-until asked "$@" 2> /dev/null || [ $tries -ge 500 ]; do
+until asked "$@" 2> /dev/null || [ $tries -ge 95 ]; do
   tries=$((tries + 1))
-  sleep 0.01
+  if [ $tries -le 50 ]; then sleep 0.01; else sleep 0.1; fi # a kubelet that takes this long needs the CPU
 done
 kill -KILL "$@"
 echo "killed $#"

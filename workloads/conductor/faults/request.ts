@@ -27,8 +27,9 @@ export async function sendRequest(
   if (earlier !== undefined) return;
   const send = compileSend(action, context.spec);
   await withEvidence(action, times, context, undefined, async (evidence, watch) => {
+    const { target = action.target } = evidence;
     // A request does not keep faults away from its members, so it marks them in a copy of the set.
-    const members = await findVictims(action, times, { ...context, hit: new Set(context.hit) }, watch);
+    const members = await findVictims({ ...action, target }, times, { ...context, hit: new Set(context.hit) }, watch);
     if (typeof members === "string") throw new Error(members);
     evidence.leaderBefore = watch.leader() ?? null;
     evidence.actedAtMs = context.now();

@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Endpoint, RunSpec } from "../../../schema/run.ts";
 import type { ConnectorModule, Member } from "../../core/connector.ts";
@@ -6,6 +7,14 @@ import type { LinkControl } from "../network/control.ts";
 const pollMs = 25;
 /** Questions a second to all members together, at most: more would take the CPU that a hundred members need. */
 const mostAsked = 200;
+
+/** The shortest pause between two questions to a member of a large network. */
+const focusMs = 500;
+
+const restMs = (members: number): number => Math.max(pollMs, (1000 * members) / mostAsked);
+
+/** The time until every member has been asked once. Large networks are asked gradually, so that the answers arrive in time. */
+export const sweepMs = (members: number): number => (members <= 20 ? 0 : (1000 * members) / mostAsked);
 
 /** Asks one member for its role; see `role` of a connector. */
 export type AskRole = (endpoint: Endpoint, network: readonly Endpoint[]) => Promise<Member | undefined>;
@@ -28,22 +37,49 @@ export class RoleWatch {
   readonly #views = new Map<string, Member | undefined>();
   readonly #size: number;
   readonly #loops: Promise<void>[];
+  readonly #ask: (endpoint: Endpoint) => Promise<Member | undefined>;
+  readonly #focused = new Set<string>();
   readonly #ended = new AbortController();
   #lastSilentAtMs = new Map<string, number>();
 
   constructor(endpoints: readonly Endpoint[], role: AskRole, now: () => number) {
     this.#size = endpoints.length;
-    const restMs = Math.max(pollMs, (1000 * this.#size) / mostAsked);
-    this.#loops = endpoints.map(async (endpoint) => {
-      while (!this.#ended.signal.aborted) {
-        const member = await role(endpoint, endpoints);
-        this.#views.set(endpoint.pod, member);
-        if (member === undefined) {
-          this.#lastSilentAtMs.set(endpoint.pod, now());
-        }
-        await sleep(restMs);
+    setMaxListeners(0, this.#ended.signal);
+    this.#ask = async (endpoint) => {
+      const member = await role(endpoint, endpoints);
+      this.#views.set(endpoint.pod, member);
+      if (member === undefined) this.#lastSilentAtMs.set(endpoint.pod, now());
+      return member;
+    };
+    const isLarge = sweepMs(this.#size) > 0;
+    this.#loops = endpoints.map(async (endpoint, index) => {
+      if (isLarge) await this.#rest((sweepMs(this.#size) * index) / this.#size);
+      while (!this.#ended.signal.aborted && !this.#focused.has(endpoint.pod)) {
+        const member = await this.#ask(endpoint);
+        // Without a leader, another answer adds little and would take CPU from the members.
+        const isSettled = isLarge && member !== undefined && member.leader === undefined;
+        await this.#rest(restMs(this.#size) * (isSettled ? 20 : 1));
       }
     });
+  }
+
+  /** Asks the members that a fault hits more often than the rest of a large network, so that even a short silence is seen. */
+  focus(endpoints: readonly Endpoint[]): void {
+    if (sweepMs(this.#size) === 0) return;
+    for (const endpoint of endpoints) {
+      this.#focused.add(endpoint.pod);
+      const follow = async () => {
+        while (!this.#ended.signal.aborted) {
+          await this.#ask(endpoint);
+          await this.#rest(Math.max(focusMs, restMs(endpoints.length)));
+        }
+      };
+      this.#loops.push(follow());
+    }
+  }
+
+  async #rest(ms: number): Promise<void> {
+    await sleep(ms, undefined, { signal: this.#ended.signal }).catch(() => undefined); // the watch has ended
   }
 
   /** Every member has been asked at least once. */

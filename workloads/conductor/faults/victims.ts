@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { overlap } from "../../../schema/fault-meetings.ts";
 import { isBlockEvent } from "../../../schema/fault-times.ts";
+import { isPlace, placeText } from "../../../schema/places.ts";
 import type { Endpoint, PlannedFault, PlannedMemberFault, PlannedRequest } from "../../../schema/run.ts";
 import { seededRandom, shuffled } from "../../core/random.ts";
+import { rolesText } from "../network/choose-links.ts";
 import type { FaultContext, FaultTimes } from "./context.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
@@ -26,10 +28,12 @@ export async function findVictims(
   watch: RoleWatch,
 ): Promise<Victim[] | string> {
   const { target } = fault;
+  if (isPlace(target)) return `the members in ${placeText(target)} are not known`;
   const { endpoints, seed } = context.spec;
   let seen = "no member answered";
   while (context.now() < latestAtMs && !context.over.aborted) {
     const members = watch.members();
+    const roles = new Map(members.map(({ pod, role }) => [pod, role]));
     if ("ordinals" in target) {
       const missing = target.ordinals.filter((ordinal) => endpoints.every((endpoint) => endpoint.ordinal !== ordinal));
       if (missing.length > 0) {
@@ -40,12 +44,12 @@ export async function findVictims(
         for (const { pod } of meant) context.hit.add(pod);
         return meant.map((endpoint) => ({
           endpoint,
-          role: members.find(({ pod }) => pod === endpoint.pod)?.role ?? "member",
+          role: roles.get(endpoint.pod) ?? "member",
         }));
       }
     } else {
       const holders = endpoints
-        .map((endpoint) => ({ endpoint, role: members.find((member) => member.pod === endpoint.pod)?.role ?? "" }))
+        .map((endpoint) => ({ endpoint, role: roles.get(endpoint.pod) ?? "" }))
         .filter(({ role }) => role === target.role);
       if (watch.complete && holders.length >= target.count) {
         const free = holders.filter(({ endpoint }) => !isWanted(endpoint, fault, context));
@@ -54,7 +58,7 @@ export async function findVictims(
         for (const { endpoint } of chosen) context.hit.add(endpoint.pod);
         return chosen;
       }
-      seen = members.map(({ pod, role }) => `${pod} is ${role}`).join(", ") || seen;
+      seen = rolesText(members) || seen;
     }
     await sleep(pollMs);
   }

@@ -8,7 +8,9 @@ export interface WantedPod {
   readonly pod: string;
   readonly uid: string;
   readonly address: string;
-  /** Incoming links that are not as the cluster made them, by the sender's address. */
+  /** The shapes of incoming links, for each group of senders whose links are changed. */
+  readonly groups: readonly (LinkShape & { readonly group: number })[];
+  /** Incoming links that differ from their sender's group, by the sender's address. */
   readonly links: readonly (LinkShape & { readonly from: string })[];
   readonly probes: {
     /** Number that marks the packets; an agent keeps the counts of each period apart. */
@@ -57,10 +59,8 @@ export class AgentConnection {
   readonly #beat = setInterval(() => this.ask({ beat: true }).catch(() => this.close()), beatMs);
   #lastId = -1;
   #node = "";
-  readonly address: string;
 
   private constructor(address: string, port: number) {
-    this.address = address;
     const socket = connect({ host: address, port });
     this.#socket = socket;
     socket.setNoDelay(true);
@@ -103,14 +103,18 @@ export class AgentConnection {
   /**
    * Has the links of these pods, and of no others, be as given.
    *
+   * @param groups The addresses of each group of senders
    * @returns what could not be done, by pod
    */
-  async set(pods: readonly WantedPod[]): Promise<Readonly<Record<string, string>>> {
-    return setReply.parse(await this.ask({ set: { pods } })).problems;
+  async set(
+    pods: readonly WantedPod[],
+    groups: readonly (readonly string[])[] = [],
+  ): Promise<Readonly<Record<string, string>>> {
+    return setReply.parse(await this.ask({ set: { pods, groups } })).problems;
   }
 
   async report(): Promise<AgentReport> {
-    return reportReply.parse(await this.ask({ report: true }));
+    return reportReply.parse(await this.ask({ report: true, brief: true }));
   }
 
   close(): void {

@@ -1,7 +1,7 @@
-import { lookup } from "node:dns/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import type { NetworkEvidence } from "../../../schema/links.ts";
-import { AgentConnection, type AgentReport, type WantedPod } from "./agent-connection.ts";
+import type { AgentConnection, AgentReport, WantedPod } from "./agent-connection.ts";
+import type { AgentDirectory } from "./agent-directory.ts";
 
 /** A pod as its agent is to have it, and the node that this agent is on. */
 interface Placed {
@@ -9,27 +9,22 @@ interface Placed {
   readonly wanted: WantedPod;
 }
 
-interface Place {
-  readonly host: string;
-  readonly port: number;
-}
-
 type Lost = (node: string, reason: string) => void;
 
-/** The agents of the nodes that have members, as far as they can be reached. */
+/** The agents of the nodes that have members, as far as they can be reached. No request waits for any other node. */
 export class Agents {
-  readonly #place: Place;
-  readonly #token: string;
+  readonly #directory: AgentDirectory;
   readonly #lost: Lost;
   readonly #connections = new Map<string, AgentConnection>();
+  /** The nodes that had pods in the last request. */
+  #occupied: ReadonlySet<string> = new Set();
   readonly #usage = new Map<string, NetworkEvidence["agents"][number]>();
-  /** Why some could not be connected to. */
-  #refusals: readonly string[] = [];
+  /** By node, why its agent could not be connected to. */
+  readonly #refusals = new Map<string, string>();
 
-  /** @param lost Is told when a connection is over, and with it all that the agent did to links */
-  constructor(place: Place, token: string, lost: Lost) {
-    this.#place = place;
-    this.#token = token;
+  /** @param lost Called when a connection ends, which undoes all changes of that agent */
+  constructor(directory: AgentDirectory, lost: Lost) {
+    this.#directory = directory;
     this.#lost = lost;
   }
 
@@ -47,30 +42,31 @@ export class Agents {
    * @returns true when there were some
    */
   async find(nodes: readonly string[]): Promise<boolean> {
-    if (nodes.every((node) => this.#connections.has(node))) return false;
-    const known = new Set([...this.#connections.values()].map(({ address }) => address));
-    const found = await lookup(this.#place.host, { all: true });
-    const tried = await Promise.allSettled(
-      found.filter(({ address }) => !known.has(address)).map(({ address }) => this.#connect(address)),
-    );
-    this.#refusals = tried.flatMap((one) => (one.status === "rejected" ? messageOf(one.reason) : []));
-    return tried.length > this.#refusals.length;
+    const missing = [...new Set(nodes)].filter((node) => !this.#connections.has(node));
+    return (await Promise.all(missing.map((node) => this.#connect(node)))).includes(true);
   }
 
   /**
-   * Tells each agent how the links of its node's pods are to be.
+   * Sends each agent the links of its node's pods.
    *
+   * @param groups The addresses that the pods' `groups` refer to
    * @returns what could not be done, by pod
    */
-  async set(pods: readonly Placed[]): Promise<Map<string, string>> {
+  async set(pods: readonly Placed[], groups: readonly (readonly string[])[]): Promise<Map<string, string>> {
     const failed = new Map(
       pods
         .filter(({ node }) => !this.#connections.has(node))
-        .map(({ node, wanted }) => [wanted.pod, [`there is no agent on ${node}`, ...this.#refusals].join("; ")]),
+        .map(({ node, wanted }) => [wanted.pod, this.#refusals.get(node) ?? `there is no agent on ${node}`]),
     );
-    await this.#askAll(async (agent) => {
-      const own = pods.filter(({ node }) => node === agent.node).map(({ wanted }) => wanted);
-      for (const [pod, what] of Object.entries(await agent.set(own))) failed.set(pod, what);
+    const byNode = Map.groupBy(pods, ({ node }) => node);
+    for (const [node, agent] of this.#connections) {
+      if (this.#occupied.has(node) && !byNode.has(node)) void agent.set([]).catch(() => agent.close());
+    }
+    this.#occupied = new Set(byNode.keys());
+    await this.#askOccupied(async (agent) => {
+      const own = (byNode.get(agent.node) ?? []).map(({ wanted }) => wanted);
+      const needed = own.some((pod) => pod.groups.length > 0) ? groups : [];
+      for (const [pod, what] of Object.entries(await agent.set(own, needed))) failed.set(pod, what);
     });
     return failed;
   }
@@ -78,7 +74,7 @@ export class Agents {
   /** Counts of each agent since the last time. */
   async report(): Promise<(AgentReport & { readonly node: string })[]> {
     const reports: (AgentReport & { readonly node: string })[] = [];
-    await this.#askAll(async (agent) => {
+    await this.#askOccupied(async (agent) => {
       const { node } = agent;
       const report = await agent.report();
       const { cpuMs, pods } = report;
@@ -91,23 +87,33 @@ export class Agents {
 
   /** Has all links be as the cluster made them; false where it is not known to have come to that. */
   async release(): Promise<boolean> {
-    const agents = [...this.#connections.values()];
-    const ends = await Promise.allSettled(agents.map((agent) => agent.set([])));
-    for (const agent of agents) agent.close();
+    const ends = await Promise.allSettled(this.#inUse.map((agent) => agent.set([])));
+    for (const agent of this.#connections.values()) agent.close();
     return ends.every((one) => one.status === "fulfilled" && Object.keys(one.value).length === 0);
   }
 
-  async #connect(address: string): Promise<void> {
-    const agent = await AgentConnection.open(address, this.#place.port, this.#token);
-    this.#connections.set(agent.node, agent);
-    void agent.closed.then((reason) => {
-      this.#connections.delete(agent.node);
-      this.#lost(agent.node, reason);
-    });
+  get #inUse(): AgentConnection[] {
+    return [...this.#connections.values()].filter(({ node }) => this.#occupied.has(node));
   }
 
-  /** An agent that does not answer is taken for lost; that is told when the connection is gone. */
-  async #askAll(ask: (agent: AgentConnection) => Promise<void>): Promise<void> {
-    await Promise.all([...this.#connections.values()].map((agent) => ask(agent).catch(() => agent.close())));
+  async #connect(node: string): Promise<boolean> {
+    try {
+      const agent = await this.#directory.connect(node, false);
+      this.#connections.set(node, agent);
+      this.#refusals.delete(node);
+      void agent.closed.then((reason) => {
+        this.#connections.delete(node);
+        if (this.#occupied.has(node)) this.#lost(node, reason);
+      });
+      return true;
+    } catch (error) {
+      this.#refusals.set(node, messageOf(error));
+      return false;
+    }
+  }
+
+  /** An agent that does not answer counts as lost, which is reported when its connection has ended. */
+  async #askOccupied(ask: (agent: AgentConnection) => Promise<void>): Promise<void> {
+    await Promise.all(this.#inUse.map((agent) => ask(agent).catch(() => agent.close())));
   }
 }

@@ -89,8 +89,9 @@ export class ChaosMesh {
  * @param forMs Chaos Mesh ends it by itself after this time, whatever becomes of the conductor.
  */
 export function networkChaos(namespace: string, links: readonly Link[], shape: LinkShape, forMs: number): object[] {
-  const receivers = new Map<string, string[]>();
-  for (const { from, to } of links) receivers.set(from, [...(receivers.get(from) ?? []), to].sort());
+  const receivers = [...Map.groupBy(links, ({ from }) => from)].map(
+    ([from, own]) => [from, own.map(({ to }) => to).sort()] as const,
+  );
   const groups = Map.groupBy(receivers, ([, to]) => to.join(" "));
   const pods = (names: readonly string[]) => ({ mode: "all", selector: { pods: { [namespace]: names } } });
   return [...groups.values()].map((group) => ({

@@ -1,4 +1,6 @@
-import type { Link, LinkChoice, LinkEnd } from "../../../schema/links.ts";
+import { LinkSet } from "../../../schema/link-set.ts";
+import type { LinkChoice, LinkEnd } from "../../../schema/links.ts";
+import { isPlace, placeText } from "../../../schema/places.ts";
 import { type Random, shuffled } from "../../core/random.ts";
 
 /** A member as the choice of links sees it. */
@@ -11,9 +13,9 @@ export interface Candidate {
 /**
  * Names the links that a fault is on.
  *
- * @returns each link once, or why there are none now: a role may find its holder later
+ * @returns the links, or why there are none now: a role may find its holder later
  */
-export function chooseLinks(choice: LinkChoice, members: readonly Candidate[], random: Random): Link[] | string {
+export function chooseLinks(choice: LinkChoice, members: readonly Candidate[], random: Random): LinkSet | string {
   if (typeof choice === "string") return patterns[choice](members, random);
   const [one, other] =
     "isolate" in choice
@@ -22,22 +24,23 @@ export function chooseLinks(choice: LinkChoice, members: readonly Candidate[], r
         ? choice.between
         : [choice.from, choice.to];
   const groups = ends([one, other], members, random);
-  if (typeof groups === "string") return groups;
-  return "from" in choice ? across(...groups) : both(...groups);
+  return typeof groups === "string" ? groups : across(groups, !("from" in choice));
 }
 
 type Group = readonly Candidate[];
-type Pattern = (members: Group, random: Random) => Link[];
+type Pattern = (members: Group, random: Random) => LinkSet;
 
 const patterns: Readonly<Record<Extract<LinkChoice, string>, Pattern>> = {
-  all: (members) => across(members, members),
-  halves: (members, random) => both(...halved(shuffled(members, random))),
-  bridge: (members, random) => both(...halved(shuffled(members, random).slice(1))),
-  ring: (members) =>
-    across(members, members).filter(({ from, to }) => {
-      const apart = Math.abs(members.findIndex(({ pod }) => pod === from) - members.findIndex(({ pod }) => pod === to));
-      return apart !== 1 && apart !== members.length - 1;
-    }),
+  all: (members) => across([members, members], false),
+  halves: (members, random) => across(halved(shuffled(members, random)), true),
+  bridge: (members, random) => across(halved(shuffled(members, random).slice(1)), true),
+  ring: (members) => {
+    const pods = podsOf(members);
+    const except = pods.flatMap((from, index) =>
+      [pods.at(index - 1), pods[(index + 1) % pods.length]].map((to = from) => ({ from, to })),
+    );
+    return new LinkSet({ from: pods, to: pods, bothWays: false, except });
+  },
 };
 
 const halved = (members: Group): [Group, Group] => {
@@ -45,14 +48,10 @@ const halved = (members: Group): [Group, Group] => {
   return [members.slice(0, middle), members.slice(middle)];
 };
 
-const across = (from: Group, to: Group): Link[] =>
-  from.flatMap((one) => to.filter(({ pod }) => pod !== one.pod).map(({ pod }) => ({ from: one.pod, to: pod })));
+const podsOf = (group: Group): string[] => group.map(({ pod }) => pod);
 
-/** Both ways, each link once where the groups overlap. */
-function both(one: Group, other: Group): Link[] {
-  const links = [...across(one, other), ...across(other, one)];
-  return [...new Map(links.map((link) => [`${link.from} ${link.to}`, link])).values()];
-}
+const across = ([from, to]: readonly [Group, Group], bothWays: boolean): LinkSet =>
+  new LinkSet({ from: podsOf(from), to: podsOf(to), bothWays });
 
 /** The members at both ends; "others" are those that are not at the one that names some. */
 function ends(
@@ -64,17 +63,26 @@ function ends(
   const second = named(other, members, random);
   if (typeof first === "string") return first;
   if (typeof second === "string") return second;
-  const rest = (group: Group) => members.filter((member) => !group.includes(member));
-  return [first ?? rest(second ?? []), second ?? rest(first ?? [])];
+  const taken = new Set([...(first ?? []), ...(second ?? [])]);
+  const rest = members.filter((member) => !taken.has(member));
+  return [first ?? rest, second ?? rest];
 }
 
 /** Undefined for "others". */
 function named(end: LinkEnd, members: Group, random: Random): Group | string | undefined {
   if (end === "others") return undefined;
+  if (isPlace(end)) return `the members in ${placeText(end)} are not known`;
   if ("ordinals" in end) return members.filter(({ ordinal }) => end.ordinals.includes(ordinal));
   if ("share" in end) return shuffled(members, random).slice(0, Math.max(1, Math.round(end.share * members.length)));
   const holders = members.filter(({ role }) => role === end.role);
   return holders.length < (end.count ?? 1)
-    ? `${end.count ?? 1} ${end.role} could not be found: ${members.map(({ pod, role }) => `${pod} is ${role}`).join(", ")}`
+    ? `${end.count ?? 1} ${end.role} could not be found: ${rolesText(members)}`
     : shuffled(holders, random).slice(0, end.count ?? holders.length);
 }
+
+/** Lists the role of each member of a small network, and the number of members per role otherwise. */
+export const rolesText = (members: readonly Pick<Candidate, "pod" | "role">[]): string =>
+  (members.length <= 10
+    ? members.map(({ pod, role }) => `${pod} is ${role}`)
+    : [...Map.groupBy(members, ({ role }) => role)].map(([role, same]) => `${same.length} × ${role}`)
+  ).join(", ");

@@ -2,16 +2,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import { isPlain, type Link, type LinkShape, type NetworkEvidence } from "../../../schema/links.ts";
+import type { LinkSet } from "../../../schema/link-set.ts";
+import type { LinkShape, NetworkEvidence } from "../../../schema/links.ts";
 import type { RunSpec } from "../../../schema/run.ts";
-import type { Kubernetes } from "../kubernetes.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
 import { OneAfterTheOther } from "../one-after-the-other.ts";
 import type { WantedPod } from "./agent-connection.ts";
+import { AgentDirectory } from "./agent-directory.ts";
 import { Agents } from "./agents.ts";
 import type { ChaosMesh } from "./chaos-mesh.ts";
 import { Failures, patienceMs } from "./failures.ts";
-import { chooseProbes, Period, probeRate } from "./period.ts";
+import { Period, probeRate } from "./period.ts";
+import { ProbeSample } from "./probe-sample.ts";
 import { WantedLinks } from "./wanted-links.ts";
 
 const tickMs = 500;
@@ -21,7 +23,8 @@ const reminderTicks = 10;
 export interface LinkDependencies {
   readonly spec: RunSpec;
   readonly agents: NonNullable<RunSpec["linkAgents"]>;
-  readonly kubernetes: Pick<Kubernetes, "placedPods">;
+  /** Returns the pods of the network that have an address. @throws Error if their state is not known */
+  readonly placedPods: () => Promise<readonly PlacedPod[]>;
   /** There where it changes links and agents only measure them. */
   readonly chaosMesh?: Pick<ChaosMesh, "put" | "lift" | "clear"> | undefined;
   /** Agents obey those who know it. */
@@ -38,6 +41,7 @@ export class LinkControl {
   readonly #dependencies: LinkDependencies;
   readonly #agents: Agents;
   readonly #links: WantedLinks;
+  readonly #sample: ProbeSample;
   readonly #failures = new Failures();
   readonly #problems: NetworkEvidence["problems"] = [];
   readonly #periods: Period[] = [];
@@ -62,7 +66,8 @@ export class LinkControl {
     const { agents, token } = dependencies;
     this.#dependencies = dependencies;
     this.#links = new WantedLinks(agents.profile);
-    this.#agents = new Agents(agents, token, (node, reason) => {
+    this.#sample = new ProbeSample(this.#links);
+    this.#agents = new Agents(new AgentDirectory(agents, token), (node, reason) => {
       if (this.#ended.signal.aborted) return;
       this.#note(`the agent on ${node} was lost, along with all its changes to links: ${reason}`);
     });
@@ -86,8 +91,8 @@ export class LinkControl {
    *
    * @returns when it was in force everywhere, and what could not be done
    */
-  async put(fault: number, links: readonly Link[], shape: LinkShape): Promise<Changed> {
-    await this.#byChaosMesh((chaosMesh) => chaosMesh.put(fault, links, shape));
+  async put(fault: number, links: LinkSet, shape: LinkShape): Promise<Changed> {
+    await this.#byChaosMesh((chaosMesh) => chaosMesh.put(fault, [...links], shape));
     return await this.#change(() => this.#links.put(fault, links, shape));
   }
 
@@ -196,9 +201,9 @@ export class LinkControl {
 
   /** @returns true when members' pods are not those they were, or one is being deleted */
   async #findPods(): Promise<boolean> {
-    const { spec, kubernetes, agents } = this.#dependencies;
+    const { spec, placedPods, agents } = this.#dependencies;
     const members = new Set(spec.endpoints.map(({ pod }) => pod));
-    const found = await kubernetes.placedPods(spec.pods.namespace, spec.pods.selector).catch((error: unknown) => {
+    const found = await placedPods().catch((error: unknown) => {
       const nowMs = this.#dependencies.now();
       this.#unlistedSinceMs ??= nowMs;
       if (nowMs - this.#unlistedSinceMs <= patienceMs) return; // agents hold the links of the pods they know
@@ -223,12 +228,14 @@ export class LinkControl {
   /** Has agents bring about the links that are wanted now. */
   async #push(): Promise<void> {
     const period = this.#periods.at(-1);
-    const pods = [...this.#pods].map(([pod, place]) => ({
-      node: place.node,
-      wanted: this.#wanted(pod, place, period),
+    const onlyMeasure = this.#dependencies.agents.changedBy !== undefined;
+    const { groups, incoming } = this.#links.describe(onlyMeasure ? new Map() : this.#pods);
+    const pods = [...this.#pods.values()].map(({ name: pod, node, uid, address }) => ({
+      node,
+      wanted: { pod, uid, address, groups: [], links: [], ...incoming.get(pod), probes: this.#probes(pod, period) },
     }));
     const nowMs = this.#dependencies.now();
-    const failed = await this.#agents.set(pods);
+    const failed = await this.#agents.set(pods, groups);
     for (const [pod, { uid, isLeaving }] of this.#pods) {
       if (isLeaving) failed.delete(pod);
       else if (!failed.has(pod)) this.#held.add(uid);
@@ -238,18 +245,14 @@ export class LinkControl {
     for (const { pods: some, what } of lasting) this.#note(`links to ${some} could not be changed: ${what}`);
   }
 
-  #wanted(pod: string, { uid, address }: PlacedPod, period: Period | undefined): WantedPod {
-    const links = [...this.#pods].flatMap(([from, sender]) => {
-      const shape = this.#links.shapeOf({ from, to: pod });
-      return isPlain(shape) || this.#dependencies.agents.changedBy ? [] : [{ ...shape, from: sender.address }];
-    });
+  #probes(pod: string, period: Period | undefined): WantedPod["probes"] {
     const to = period?.probesFrom(pod).flatMap((link) => {
       const receiver = this.#pods.get(link.to);
       return receiver === undefined ? [] : [{ address: receiver.address, trainBytes: link.trainBytes }];
     });
     const isOpen = period?.isOpen === true && to !== undefined;
     const perSecond = isOpen ? probeRate(period, this.#dependencies.now()) : 0;
-    return { pod, uid, address, links, probes: isOpen ? { period: period.number, perSecond, to } : null };
+    return isOpen ? { period: period.number, perSecond, to } : null;
   }
 
   /** UIDs of the pods whose links can be measured, by name. */
@@ -261,15 +264,7 @@ export class LinkControl {
   #beginPeriod(fromAtMs: number): void {
     if (this.#unsettled > 0) return;
     const pods = this.#measurable();
-    const names = Object.keys(pods);
-    const all = names.flatMap((from) => names.filter((to) => to !== from).map((to) => ({ from, to })));
-    const links = all.map((link) => ({
-      link,
-      shape: this.#links.shapeOf(link),
-      isHit: this.#links.isHit(link),
-      regions: `${this.#links.regionOf(link.from)} ${this.#links.regionOf(link.to)}`,
-    }));
-    const probed = chooseProbes(links, this.#periods.at(-1));
+    const probed = this.#sample.choose([...this.#pods.values()].filter(({ name }) => name in pods));
     const { faults } = this.#links;
     this.#periods.push(new Period({ number: this.#periods.length, fromAtMs, faults, pods, links: probed }));
   }
@@ -287,9 +282,9 @@ export class LinkControl {
         this.#note(`the agent on ${node} may not have changed the links of ${pod}: ${what}`);
         this.#failures.add(pod, what, nowMs); // it is told again at the next tick
       }
-      for (const pod of this.#pods.values()) {
-        const report = pods[pod.name];
-        if (report !== undefined) for (const period of this.#periods) period.take(pod, report, names);
+      for (const [name, report] of Object.entries(pods)) {
+        const pod = this.#pods.get(name);
+        if (pod !== undefined) for (const period of this.#periods) period.take(pod, report, names);
       }
     }
     for (const period of this.#periods) period.finish(this.#dependencies.now());

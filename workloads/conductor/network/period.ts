@@ -1,10 +1,9 @@
-import { isPlain, type Link, type LinkShape, type NetworkEvidence } from "../../../schema/links.ts";
+import { isPlain, type NetworkEvidence } from "../../../schema/links.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
 import type { AgentReport } from "./agent-connection.ts";
+import type { ShapedLink } from "./probe-sample.ts";
 import { LinkTally } from "./tally.ts";
 
-/** Links that are measured at one time, at most: all of ten members, or one between each two regions of any profile. */
-const mostProbed = 100;
 /** Probes per second of all links together, and of one link at most and at least. */
 const rates = { all: 400, most: 50, least: 8 };
 /** After this time a period has been measured well, and a glance now and then is enough. */
@@ -14,38 +13,6 @@ const afterEndMs = 60_000;
 /** Bits that a train of packets takes to measure a bandwidth: what the link carries in 50 ms, within bounds, in bytes. */
 const trainBytes = (bitsPerSecond: number): number =>
   Math.round(Math.min(250_000, Math.max(16 * 1_400, (bitsPerSecond / 8) * 0.05)));
-
-interface ShapedLink {
-  readonly link: Link;
-  readonly shape: LinkShape;
-}
-
-interface Candidate extends ShapedLink {
-  /** A fault is on it. */
-  readonly isHit: boolean;
-  /** Those of its ends, by the run's profile. */
-  readonly regions: string;
-}
-
-/**
- * Picks the links to measure: those that faults are on, one between each two regions, others that are changed, and those
- * that were measured before.
- */
-export function chooseProbes(links: readonly Candidate[], before: Period | undefined): ShapedLink[] {
-  const firsts = new Map(links.toReversed().map((one) => [one.regions, one]));
-  const reasons: ((one: Candidate) => boolean)[] = [
-    ({ isHit }) => isHit,
-    (one) => firsts.get(one.regions) === one,
-    ({ shape }) => !isPlain(shape),
-    ({ link }) => before?.measures(link) === true,
-    () => true,
-  ];
-  const ranked = links.map((one) => ({ one, rank: reasons.findIndex((holds) => holds(one)) }));
-  return ranked
-    .toSorted((a, b) => a.rank - b.rank)
-    .slice(0, mostProbed)
-    .map(({ one }) => one);
-}
 
 /** Probes a second that each link of a period gets now. */
 export function probeRate(period: Period, nowMs: number): number {
@@ -91,10 +58,6 @@ export class Period {
   /** Number of links it measures. */
   get links(): number {
     return this.#tallies.length;
-  }
-
-  measures({ from, to }: Link): boolean {
-    return this.#tallies.some(({ link }) => link.from === from && link.to === to);
   }
 
   /** @param pods Those that can still be measured; the others ended some time before. */

@@ -30,8 +30,10 @@ struct Group {
 pub fn hit(member: Member) -> Result<Box<dyn Hit>, String> {
     let victims = member.pids()?;
     let problem = |error: io::Error| format!("the limit of its memory could not be lowered: {error}");
-    in_node(&member.processes, || {
+    let oom_kills = in_node(&member.processes, || {
         let groups = groups_of(&member, &victims)?;
+        let kills = || groups.first().and_then(Group::oom_kills_of_pod);
+        let kills_before = kills();
         let before = groups
             .iter()
             .map(|group| fs::read_to_string(&group.limit))
@@ -66,13 +68,25 @@ pub fn hit(member: Member) -> Result<Box<dyn Hit>, String> {
             }
             sleep(PAUSE);
         }
-        Ok(())
+        Ok(kills()
+            .zip(kills_before)
+            .map(|(now, before)| now.saturating_sub(before)))
     })
     .map_err(problem)?;
-    Ok(Box::new(Done(json!({ "killed": victims.len() }))))
+    Ok(Box::new(Done(
+        json!({ "killed": victims.len(), "oomKills": oom_kills }),
+    )))
 }
 
 impl Group {
+    /// The OOM kills in the pod's group, which outlives the groups of its containers. Only cgroup v2 counts them there.
+    fn oom_kills_of_pod(&self) -> Option<u64> {
+        let events = fs::read_to_string(self.limit.parent()?.parent()?.join("memory.events")).ok()?;
+        events
+            .lines()
+            .find_map(|line| line.strip_prefix("oom_kill ")?.parse().ok())
+    }
+
     /// The old version of control groups refuses limits below what is used: then it is tried again.
     fn lower(&self) {
         let used = fs::read_to_string(&self.used).unwrap_or_default(); // the group goes with its last process
@@ -121,6 +135,23 @@ fn group_of(groups: &str, mounts: &str) -> Option<Group> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn oom_kills_are_read_from_the_pod_after_the_container_is_gone() {
+        let pod = std::env::temp_dir().join(format!("orrery-oom-{}", std::process::id()));
+        let mount = format!("31 25 0:27 / {} rw - cgroup2 cgroup2 rw", pod.display());
+        let group = group_of("0::/container", &mount).unwrap();
+        assert_eq!(group.oom_kills_of_pod(), None);
+        fs::create_dir(&pod).unwrap();
+        fs::write(
+            pod.join("memory.events"),
+            "max 9\noom 3\noom_kill 2\noom_group_kill 1\n",
+        )
+        .unwrap();
+        let kills = group.oom_kills_of_pod();
+        fs::remove_dir_all(&pod).unwrap();
+        assert_eq!(kills, Some(2));
+    }
 
     #[test]
     fn groups_of_both_versions_are_found() {

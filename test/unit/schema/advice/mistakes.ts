@@ -412,6 +412,20 @@ export const mistakes: readonly Mistake[] = [
   ["ceramic", { "workload.operations": { query: 1 }, "workload.parameters.shapes": ["small"] }],
   ["ceramic", { "workload.operations": { recon_event: 1 } }],
   ["ceramic", { "workload.parameters.anchors": { wait: 60 } }],
+  ["custom", { "network.cpuLimit": "100m" }],
+  // schema/placement.ts
+  ["kv", { placement: { zones: "a" } }, { placement: { zones: ["a"] } }],
+  [
+    "kv",
+    { faults: [{ at: "5s", kind: "kill", target: { zone: 1 } }] },
+    { faults: [{ at: "5s", kind: "kill", target: { zone: "a" } }] },
+  ],
+  ["kv", { placement: { zones: { a: [0, 1], b: [1, 7] } } }],
+  ["kv", { placement: { tolerations: [{ value: "test" }] } }],
+  ["kv", { placement: { zones: ["a", "b"] }, faults: [{ at: "5s", kind: "kill", target: { zone: "c" } }] }],
+  ["kv", { faults: [{ at: "5s", kind: "kill", target: { node: { of: 3 } } }] }],
+  ["kv", { faults: [{ at: "5s", kind: "start", target: { node: { of: 0 } } }] }],
+  ["dht", { "network.fleets": ["a", "b"].map((name) => ({ name, count: 600 })) }],
   // schema/systems/mesh.ts
   ["mesh", { "network.peers": 0 }],
   ["mesh", { "network.peers": 2, "network.graph": "ring" }],

@@ -1,0 +1,63 @@
+import { sharedNodeText } from "../../schema/member-places.ts";
+import { incidentText } from "../../schema/node-incidents.ts";
+import { podChanges } from "../../schema/pod-changes.ts";
+import type { Protocol } from "../measured-run.ts";
+import { firstPods, placementOf } from "../metrics/placement.ts";
+import { formatMs, plural } from "../report/format.ts";
+import type { RunData } from "../results/read.ts";
+import type { Check } from "./check.ts";
+import { reasons } from "./reasons.ts";
+
+/** A run with the description of its cluster. */
+export type RunInCluster = Protocol & Pick<RunData, "experiment" | "environment">;
+
+const fixes = reasons.members;
+/** A pod that waits longer for a node stays down noticeably longer than the experiment asked for. */
+const longWaitMs = 15_000;
+
+/** Checks that only the experiment took members from the network: no node failure, eviction or other outside change did. */
+export const membersCheck: Check<RunInCluster> = (run, found) => {
+  const { members, startAtMs, endedInWarmUp } = run.conductor;
+  if (members === undefined || startAtMs === null) return null;
+  const { nodeIncidents = [], nodes = [] } = run.environment ?? {};
+  const timeOf = (atMs: number): string => timeText(atMs - startAtMs - run.spec.phases.warmupMs);
+  for (const incident of nodeIncidents) {
+    found.failure(
+      `${incidentText(incident)}, about ${timeOf(1000 * Math.round((incident.fromAtMs - startAtMs) / 1000) + startAtMs)}.`,
+      fixes.node,
+    );
+  }
+  const foreign = podChanges(run).filter(({ by }) => by === "others");
+  const unscheduled = new Set(
+    members.pods.filter(({ unschedulable }) => unschedulable?.untilMs === null).map(({ pod }) => pod),
+  );
+  for (const [what, [first, ...others]] of Map.groupBy(foreign, (change) => change.what)) {
+    const who = others.length === 0 ? "" : ` and ${plural(others.length, "other pod")}`;
+    const fix = unscheduled.has(first?.pod ?? "") ? fixes.schedule : fixes.alone;
+    found.failure(`pod ${first?.pod}${who}: ${what}, ${timeOf(first?.atMs ?? 0)}.`, fix);
+  }
+  if (members.problem !== undefined) {
+    found.failure(`the conductor could not watch the pods to the end: ${members.problem}.`, fixes.watch);
+  }
+  if (endedInWarmUp !== undefined) {
+    const why = found.all.length === 0 ? `: ${endedInWarmUp}` : ", because it was already invalid";
+    found.failure(`the run was ended during the warm-up${why}.`, fixes.again);
+  }
+  const [waited] = members.pods.filter(
+    ({ seenAtMs, unschedulable }) => (unschedulable?.untilMs ?? 0) - seenAtMs > longWaitMs,
+  );
+  if (waited !== undefined) {
+    const waitMs = (waited.unschedulable?.untilMs ?? 0) - waited.seenAtMs;
+    found.warning(
+      `pod ${waited.pod} waited ${formatMs(waitMs)} for a node (${waited.unschedulable?.reason}).`,
+      fixes.schedule,
+    );
+  }
+  const shared = sharedNodeText(firstPods(placementOf(run)), nodes.length);
+  if (shared !== undefined) found.warning(`${shared}.`, fixes.spread);
+  return `${plural(members.pods.length, "pod")} of the network; none was deleted or replaced from outside the experiment.`;
+};
+
+/** Counted from the start of the measure phase. */
+const timeText = (ms: number): string =>
+  ms < 0 ? `${formatMs(-ms)} before the measure phase` : `${formatMs(ms)} into the measure phase`;

@@ -1,0 +1,30 @@
+import type { MemberPlace } from "../../schema/member-places.ts";
+import type { PodRecord } from "../../schema/member-pods.ts";
+import { declaredZones } from "../../schema/placement.ts";
+import type { RunData } from "../results/read.ts";
+
+/** A pod of the network with its place. `ordinal` is null for a pod that is not a member, such as a bootnode. */
+export type PlacedRecord = PodRecord & MemberPlace & { readonly ordinal: number | null };
+
+/** Returns where each pod of a run was, including replaced pods. A declared zone takes precedence over the node's label. */
+export function placementOf({
+  spec,
+  experiment,
+  conductor,
+  environment,
+}: Pick<RunData, "spec" | "experiment" | "conductor" | "environment">): PlacedRecord[] {
+  const ordinals = new Map(spec?.endpoints.map(({ pod, ordinal }) => [pod, ordinal]));
+  const declared = declaredZones(experiment ?? {}, ordinals.size);
+  const labelled = new Map(environment?.nodes.map(({ name, zone }) => [name, zone]));
+  return (conductor?.members?.pods ?? []).map((record) => {
+    const ordinal = ordinals.get(record.pod) ?? null;
+    const zone = declared === undefined ? labelled.get(record.node ?? "") : declared.get(ordinal ?? -1);
+    return { ...record, ordinal, zone: zone ?? null };
+  });
+}
+
+/** Returns the first pod of each member. */
+export const firstPods = (placed: readonly PlacedRecord[]): PlacedRecord[] =>
+  [...Map.groupBy(placed, ({ ordinal }) => ordinal)].flatMap(([ordinal, [first]]) =>
+    ordinal === null ? [] : (first ?? []),
+  );

@@ -1,0 +1,60 @@
+import type { V1Lease, V1Node } from "@kubernetes/client-node";
+import type { NodeIncident } from "../../schema/node-incidents.ts";
+
+export type NodeProblem = Omit<NodeIncident, "pods">;
+
+/** A kubelet renews its lease every 10 s. Kubernetes marks the node NotReady only after 40 to 50 s without a renewal. */
+const overdueMs = 13_000;
+const silentMs = 25_000;
+
+const readyOf = ({ status }: V1Node) => status?.conditions?.find(({ type }) => type === "Ready");
+
+/** Returns Kubernetes' reason if a node is not ready. */
+export function notReady(node: V1Node): NodeProblem | undefined {
+  const { status, reason, message = "", lastTransitionTime } = readyOf(node) ?? {};
+  if (status === "True") return undefined;
+  const why = [reason, message.replace(/\.$/, "")].filter(Boolean).join(": ") || "no reason given";
+  return {
+    node: node.metadata?.name ?? "",
+    what: `became NotReady (${why})`,
+    fromAtMs: Number(lastTransitionTime ?? 0),
+  };
+}
+
+/** Returns what a node's status still shows of a failure between two times, for a run that no command has watched. */
+export function failureBetween(node: V1Node, fromMs: number, toMs: number): NodeProblem | undefined {
+  const changedAtMs = Number(readyOf(node)?.lastTransitionTime ?? 0);
+  if (changedAtMs > toMs) return undefined;
+  const recovered = { node: node.metadata?.name ?? "", what: "was NotReady and recovered", fromAtMs: changedAtMs };
+  return notReady(node) ?? (changedAtMs > fromMs ? recovered : undefined);
+}
+
+/** Detects failed nodes in successive lists of nodes and leases. It measures silence on its own clock, which may differ from theirs. */
+export class NodeHealth {
+  /** By node: the last renewal of its lease, and when that was first seen. */
+  readonly #renewals = new Map<string, { readonly atMs: number; readonly seenAtMs: number }>();
+  /** The nodes whose heartbeat was late in the last list, but not yet missing. */
+  overdue: readonly string[] = [];
+
+  /** A kubelet cannot renew its lease while the API server is down, so that time must not count as silence. */
+  reset(): void {
+    this.#renewals.clear();
+    this.overdue = [];
+  }
+
+  problems(nodes: readonly V1Node[], leases: readonly V1Lease[], nowMs: number): NodeProblem[] {
+    for (const { metadata: { name = "" } = {}, spec } of leases) {
+      const atMs = Number(spec?.renewTime ?? 0);
+      if (this.#renewals.get(name)?.atMs !== atMs) this.#renewals.set(name, { atMs, seenAtMs: nowMs });
+    }
+    const quietMs = (node: string) => nowMs - (this.#renewals.get(node)?.seenAtMs ?? nowMs);
+    const names = nodes.map(({ metadata }) => metadata?.name ?? "");
+    this.overdue = names.filter((node) => quietMs(node) >= overdueMs && quietMs(node) < silentMs);
+    return nodes.flatMap((object, index) => {
+      const node = names[index] ?? "";
+      const what = `stopped responding (its kubelet did not renew the node's lease for ${silentMs / 1000} s or more)`;
+      const silent = { node, what, fromAtMs: this.#renewals.get(node)?.atMs ?? 0 };
+      return notReady(object) ?? (quietMs(node) >= silentMs ? silent : []);
+    });
+  }
+}

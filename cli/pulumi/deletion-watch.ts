@@ -1,0 +1,62 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { CoreV1Api, V1Pod } from "@kubernetes/client-node";
+import { nameSome } from "../../schema/errors.ts";
+import { notReady } from "../cluster/node-health.ts";
+
+const pauseMs = 2_000;
+/** A working kubelet removes a pod within this time after its grace period. */
+const patienceMs = 15_000;
+
+type Api = Pick<CoreV1Api, "listNamespacedPod" | "listNode">;
+
+/** Returns a function that names the pods whose deletion waits for a node, with the remedy. */
+export function stuckPods(api: Api, namespaces: readonly string[], now = () => performance.now()) {
+  const seenAtMs = new Map<string, number>();
+  const isOverdue = ({ metadata: { uid = "", deletionGracePeriodSeconds = 0 } = {} }: V1Pod): boolean => {
+    seenAtMs.set(uid, seenAtMs.get(uid) ?? now());
+    return now() - (seenAtMs.get(uid) ?? 0) > 1000 * deletionGracePeriodSeconds + patienceMs;
+  };
+  return async (): Promise<Map<string, string>> => {
+    const lists = await Promise.all(namespaces.map((namespace) => api.listNamespacedPod({ namespace })));
+    const leaving = lists.flatMap(({ items }) => items).filter(({ metadata }) => metadata?.deletionTimestamp);
+    const { items: nodes } = leaving.length === 0 ? { items: [] } : await api.listNode();
+    const found = nodes.flatMap((object) => {
+      const node = object.metadata?.name ?? "";
+      const failure = notReady(object);
+      const pods = leaving.filter((pod) => pod.spec?.nodeName === node && (isOverdue(pod) || failure !== undefined));
+      if (pods.length === 0) return [];
+      const commands = [...new Set(pods.map(({ metadata }) => metadata?.namespace))].map(
+        (namespace) => `\`kubectl delete pods -n ${namespace} --field-selector spec.nodeName=${node} --force\``,
+      );
+      const text =
+        `waiting for the pods ${nameSome(pods.map(({ metadata }) => metadata?.name ?? ""))} on node ${node}, ` +
+        `which ${failure?.what ?? "has not removed them after their grace period"}. ` +
+        `Start the node again or, if it is gone for good, run ${commands.join(" and ")}`;
+      return [[node, text] as const];
+    });
+    return new Map(found);
+  };
+}
+
+/**
+ * Warns once of each node that keeps a stack's pods from being deleted. Pulumi would wait for ten minutes without any output.
+ *
+ * @returns the warnings that still applied when it was stopped
+ */
+export async function watchDeletion(
+  look: ReturnType<typeof stuckPods>,
+  warn: (text: string) => void,
+  stop: AbortSignal,
+): Promise<string[]> {
+  const warned = new Set<string>();
+  let stuck = new Map<string, string>();
+  for (let waitMs = pauseMs; ; ) {
+    await delay(waitMs, undefined, { signal: stop }).catch(() => undefined); // an abort ends the loop
+    if (stop.aborted) return [...stuck.values()];
+    const beganMs = performance.now();
+    stuck = await look().catch(() => stuck); // Pulumi reports an unreachable cluster
+    for (const [node, text] of stuck) if (!warned.has(node)) warn(text);
+    for (const node of stuck.keys()) warned.add(node);
+    waitMs = Math.max(pauseMs, 5 * (performance.now() - beganMs));
+  }
+}

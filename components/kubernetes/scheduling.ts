@@ -1,0 +1,32 @@
+import type * as pulumi from "@pulumi/pulumi";
+import type { Experiment } from "../../schema/experiment.ts";
+import { tolerationsOf } from "../../schema/placement.ts";
+
+/** Karpenter and the Cluster Autoscaler do not remove a node that has a pod with these annotations. */
+const notEvicted = {
+  "karpenter.sh/do-not-disrupt": "true",
+  "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
+};
+
+/**
+ * Gives every pod below a component the experiment's node selection and tolerations, and protects it from autoscalers. The pods of a
+ * DaemonSet are not protected, because they would keep every node.
+ */
+export function scheduling(experiment: Experiment): pulumi.ResourceTransformation {
+  const { nodeSelectorTerms } = experiment.network;
+  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+  return ({ type, props, opts }) => {
+    const { template } = props.spec ?? {};
+    if (template?.spec?.containers === undefined) return undefined;
+    const tolerations = [...(template.spec.tolerations ?? []), ...tolerationsOf(experiment)];
+    const spec = {
+      ...template.spec,
+      ...(nodeSelectorTerms.length > 0 && { affinity }),
+      ...(tolerations.length > 0 && { tolerations }),
+    };
+    const metadata = type.endsWith(":DaemonSet")
+      ? template.metadata
+      : { ...template.metadata, annotations: { ...template.metadata?.annotations, ...notEvicted } };
+    return { props: { ...props, spec: { ...props.spec, template: { metadata, spec } } }, opts };
+  };
+}

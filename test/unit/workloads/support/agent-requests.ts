@@ -1,0 +1,13 @@
+import type { WantedPod } from "../../../../workloads/conductor/network/agent-connection.ts";
+
+/** Returns the pods of a `set` request with one link for each sender, as the fault agent expands them. */
+export const expandGroups = (request: {
+  pods: readonly WantedPod[];
+  groups: readonly (readonly string[])[];
+}): WantedPod[] =>
+  request.pods.map((pod) => {
+    const grouped = pod.groups.flatMap(({ group, ...shape }) =>
+      (request.groups[group] ?? []).flatMap((from) => (from === pod.address ? [] : { ...shape, from })),
+    );
+    return { ...pod, links: [...new Map([...grouped, ...pod.links].map((link) => [link.from, link])).values()] };
+  });

@@ -1,0 +1,73 @@
+import { lookup } from "node:dns/promises";
+import { messageOf, nameSome } from "../../../schema/errors.ts";
+import { AgentConnection } from "./agent-connection.ts";
+
+export interface AgentService {
+  /** Resolves to the addresses of all agents. */
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Finds the agent of a node. It asks all unknown addresses at once, so an agent of another node that hangs delays nothing. */
+export class AgentDirectory {
+  readonly #service: AgentService;
+  readonly #token: string;
+  /** By node. */
+  readonly #addresses = new Map<string, string>();
+  /** Requests for the node of an address that are in progress. */
+  readonly #asking = new Map<string, Promise<string>>();
+
+  constructor(service: AgentService, token: string) {
+    this.#service = service;
+    this.#token = token;
+  }
+
+  /**
+   * @param isForMember The connection is for a fault of one member, and not for links
+   * @throws Error if the node has no agent, or its agent refuses
+   */
+  async connect(node: string, isForMember: boolean): Promise<AgentConnection> {
+    const open = async (address: string) => {
+      const agent = await AgentConnection.open(address, this.#service.port, this.#token, isForMember);
+      if (agent.node === node) return agent;
+      agent.close();
+      throw new Error(`the agent at ${address} is on ${agent.node}, not on ${node}`);
+    };
+    const known = this.#addresses.get(node);
+    const agent = known === undefined ? undefined : await open(known).catch(() => undefined); // it may have been replaced
+    if (agent !== undefined) return agent;
+    if (this.#addresses.get(node) === known) this.#addresses.delete(node);
+    return await open(await this.#find(node));
+  }
+
+  async #find(node: string): Promise<string> {
+    const missing = `there is no agent on ${node}`;
+    const found = await lookup(this.#service.host, { all: true }).catch((error: unknown) => {
+      throw new Error(`${missing}; ${messageOf(error)}`);
+    });
+    const known = new Map([...this.#addresses].map(([other, address]) => [address, other]));
+    const refusals: string[] = [];
+    const attempts = found.map(async ({ address }) => {
+      const own =
+        known.get(address) ??
+        (await this.#nodeAt(address).catch((error: unknown) => void refusals.push(`${address}: ${messageOf(error)}`)));
+      if (own !== node) throw new Error(missing);
+      return address;
+    });
+    return await Promise.any(attempts).catch(() => {
+      throw new Error(refusals.length === 0 ? missing : `${missing}; ${nameSome(refusals.sort())}`);
+    });
+  }
+
+  #nodeAt(address: string): Promise<string> {
+    const ask = async () => {
+      const agent = await AgentConnection.open(address, this.#service.port, this.#token, true);
+      agent.close();
+      this.#addresses.set(agent.node, address);
+      return agent.node;
+    };
+    const asking = this.#asking.get(address) ?? ask().finally(() => this.#asking.delete(address));
+    this.#asking.set(address, asking);
+    return asking;
+  }
+}

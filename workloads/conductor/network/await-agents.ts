@@ -1,0 +1,78 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { linkAgentToken } from "../../../schema/derived-keys.ts";
+import { messageOf, nameSome } from "../../../schema/errors.ts";
+import { kindNeeds } from "../../../schema/faults.ts";
+import type { RunSpec } from "../../../schema/run.ts";
+import type { RunDependencies } from "../scheduled-faults.ts";
+import { AgentDirectory } from "./agent-directory.ts";
+
+/** A new agent needs time to pull its image, and the cluster's DNS may cache the absence of its address for 30 s. */
+const usualLimitMs = 60_000;
+const pauseMs = 500;
+/** A shorter wait is normal, and is not shown. */
+const quietMs = 5_000;
+
+interface Waiting {
+  readonly over: AbortSignal;
+  /** Shows a line to the user. */
+  readonly notice: (text: string) => void;
+  readonly limitMs?: number;
+}
+
+/**
+ * Waits until the nodes of the members that faults need have an agent. The deployment does not wait for the agents, because one
+ * full or broken node without members would block it.
+ *
+ * @returns why the run cannot start; undefined if it can
+ */
+export async function awaitAgents(
+  spec: RunSpec,
+  {
+    kubernetes,
+    runKey,
+    now,
+  }: Pick<RunDependencies, "runKey" | "now"> & { kubernetes: Pick<RunDependencies["kubernetes"], "pods"> },
+  { over, notice, limitMs = usualLimitMs }: Waiting,
+): Promise<string | undefined> {
+  const forLinks = spec.linkAgents?.changedBy === undefined ? spec.linkAgents : undefined;
+  const service = forLinks ?? spec.memberAgents;
+  if (service === undefined) return undefined;
+  const directory = new AgentDirectory(service, linkAgentToken(runKey));
+  const needed = new Set(
+    spec.endpoints.filter(({ ordinal }) => forLinks || mayBeHit(ordinal, spec)).map(({ pod }) => pod),
+  );
+  const problemsNow = async (): Promise<string[]> => {
+    const { pods } = await kubernetes.pods(spec.pods.namespace);
+    const byNode = Map.groupBy(
+      pods.filter(({ metadata, spec }) => needed.has(metadata.name) && spec.nodeName !== undefined),
+      ({ spec }) => spec.nodeName ?? "",
+    );
+    const attempts = [...byNode].map(([node, own]) =>
+      directory.connect(node, forLinks === undefined).then(
+        (agent) => void agent.close(),
+        (error: unknown) => `${messageOf(error)} (node of ${nameSome(own.map(({ metadata }) => metadata.name))})`,
+      ),
+    );
+    return (await Promise.all(attempts)).filter((problem) => problem !== undefined);
+  };
+  const beganAtMs = now();
+  while (!over.aborted) {
+    const problems = await problemsNow().catch((error: unknown) => [messageOf(error)]);
+    if (problems.length === 0) break;
+    if (now() - beganAtMs > limitMs) {
+      const where = `\`kubectl describe pods -n ${spec.pods.namespace}-faults\``;
+      return `the fault agents were not ready within ${limitMs / 1000} s: ${nameSome(problems)}. ${where} shows why; the node may be full, or have a NoExecute taint that placement.tolerations lacks`;
+    }
+    if (now() - beganAtMs > quietMs) notice(`waiting for the fault agents: ${nameSome(problems)}`);
+    await sleep(pauseMs);
+  }
+  return undefined;
+}
+
+const mayBeHit = (ordinal: number, { faults }: RunSpec): boolean =>
+  faults.some(
+    (fault) =>
+      "target" in fault &&
+      kindNeeds(fault.kind, "agents") &&
+      (!("ordinals" in fault.target) || fault.target.ordinals.includes(ordinal)),
+  );

@@ -1,0 +1,87 @@
+import type { Link, LinkShape } from "../../../schema/links.ts";
+import { isPlain } from "../../../schema/links.ts";
+import type { PlacedPod } from "../kubernetes-objects.ts";
+import type { WantedLinks } from "./wanted-links.ts";
+
+/** The number of links that are measured at a time: all links of ten members, or one between each two regions of any profile. */
+const mostProbed = 100;
+/** The part of these that faults get first. The rest shows that the faults affect no other link. */
+const mostHit = 80;
+
+export interface ShapedLink {
+  readonly link: Link;
+  readonly shape: LinkShape;
+}
+
+/** Chooses the links that probes measure. The sample is stable, so that a link is measured both with and without a fault. */
+export class ProbeSample {
+  readonly #wanted: WantedLinks;
+  /** Pods in an order that alternates between nodes, so that a short prefix includes the agent of every node. */
+  readonly #order = new Set<string>();
+  #before: readonly Link[] = [];
+
+  constructor(wanted: WantedLinks) {
+    this.#wanted = wanted;
+  }
+
+  /** Prefers links with a fault, then one link between each two regions, then changed links, then those of the last sample. */
+  choose(pods: readonly PlacedPod[]): ShapedLink[] {
+    const byNode = [...Map.groupBy(pods, ({ node }) => node).values()];
+    const turns = byNode.flatMap((own) => own.map(({ name }, turn) => ({ name, turn })));
+    for (const { name } of turns.sort((one, other) => one.turn - other.turn)) this.#order.add(name);
+    const present = new Set(pods.map(({ name }) => name));
+    const names = [...this.#order].filter((name) => present.has(name));
+    const isPresent = ({ from, to }: Link) => present.has(from) && present.has(to);
+
+    const wanted = this.#wanted;
+    const { sets } = wanted;
+    const before = this.#before.filter(isPresent);
+    const usual = firstLinks(names, mostProbed, () => true);
+    const hit = sets.flatMap((links) => {
+      const count = Math.min(links.size, Math.ceil(mostHit / sets.length));
+      const isOwn = ({ from, to }: Link) => links.has(from, to);
+      return distinct([...before.filter(isOwn), ...firstLinks(names, count, isOwn)]).slice(0, count);
+    });
+    const ranked = [
+      ...hit,
+      ...betweenRegions(names, (pod) => wanted.regionOf(pod)),
+      ...[...before, ...usual].filter((link) => !wanted.isHit(link) && !isPlain(wanted.shapeOf(link))),
+      ...[...before, ...usual].filter((link) => !wanted.isHit(link)),
+      ...before,
+      ...usual,
+    ];
+    const all = names.length * (names.length - 1) <= mostProbed;
+    this.#before = all ? allLinks([...present]) : distinct(ranked).slice(0, mostProbed);
+    return this.#before.map((link) => ({ link, shape: wanted.shapeOf(link) }));
+  }
+}
+
+const allLinks = (pods: readonly string[]): Link[] =>
+  pods.flatMap((from) => pods.filter((to) => to !== from).map((to) => ({ from, to })));
+
+const distinct = (links: readonly Link[]): Link[] => [
+  ...new Map(links.map((link) => [`${link.from} ${link.to}`, link])).values(),
+];
+
+/** Visits all links in rounds in which each pod is the receiver once, and returns the first that match. */
+function firstLinks(pods: readonly string[], count: number, matches: (link: Link) => boolean): Link[] {
+  const [found, others] = [[] as Link[], pods.length - 1];
+  for (let round = 0; round < others; round += 1) {
+    for (const [index, to] of pods.entries()) {
+      if (found.length >= count) return found;
+      const link = { from: pods[(index + 1 + ((round + 7 * index) % others)) % pods.length] ?? to, to };
+      if (matches(link)) found.push(link);
+    }
+  }
+  return found;
+}
+
+function betweenRegions(pods: readonly string[], regionOf: (pod: string) => string): Link[] {
+  const regions = [...Map.groupBy(pods, regionOf).values()];
+  return regions.flatMap((senders) =>
+    regions.flatMap(([to]) => {
+      const from = senders.find((pod) => pod !== to);
+      return from === undefined || to === undefined ? [] : { from, to };
+    }),
+  );
+}
