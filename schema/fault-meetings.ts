@@ -1,7 +1,7 @@
 import { occurrences, type Repeat } from "./fault-times.ts";
 import { countOfShare, countOfTarget, type FaultKind, faultTraits, type WrittenTarget } from "./faults.ts";
 import { type Finding, found, orMore } from "./fixes.ts";
-import { isPlace } from "./places.ts";
+import { isPlace, partsOf, placeText } from "./places.ts";
 
 interface Fault {
   readonly kind: FaultKind;
@@ -30,6 +30,13 @@ const countOf = ({ target }: Fault, members: number): number =>
   "share" in target ? countOfShare(target.share, members) : countOfTarget(target);
 
 const ordinalsOf = ({ target }: Fault): readonly number[] => ("ordinals" in target ? target.ordinals : []);
+
+/** The members that a fault hits on every cluster, by ordinal, or the name of its node or zone. */
+function certainlyHit(fault: Fault): readonly (number | string)[] {
+  if (!isPlace(fault.target)) return ordinalsOf(fault);
+  const [, which] = partsOf(fault.target);
+  return [typeof which === "string" ? placeText(fault.target) : which.of];
+}
 
 /** A fault needs this long to be verified, before a crash may end it. */
 const verificationMs = 2_000;
@@ -88,7 +95,7 @@ export function meetingProblems(written: readonly (Fault | LinkFault)[], members
         endOf(other) > fault.at &&
         freeAt(other, fault) > fault.at,
     );
-    const same = lasting.find((other) => ordinalsOf(other).some((ordinal) => ordinalsOf(fault).includes(ordinal)));
+    const same = lasting.find((other) => certainlyHit(other).some((one) => certainlyHit(fault).includes(one)));
     const hit = [fault, ...lasting].reduce((sum, one) => sum + countOf(one, members), 0);
     if (lasting.length === 0 || (same === undefined && hit <= members)) return [];
     const until = Math.max(...lasting.map((other) => freeAt(other, fault)));

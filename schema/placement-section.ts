@@ -9,7 +9,10 @@ const zoneName = z
 const toleration = z.strictObject({
   key: z
     .string()
-    .min(1)
+    .regex(/^[\w./-]+$/, {
+      error:
+        "a key has only letters, digits, dots, underscores, dashes and a slash; the taint's value and effect are separate fields",
+    })
     .optional()
     .meta({ description: "Key of the taint. Default: every key.", examples: ["dedicated"] }),
   operator: z
@@ -55,7 +58,7 @@ export const placementSchema = z
       .max(16)
       .optional()
       .meta({
-        description: "Node taints that all pods of the experiment tolerate, as in Kubernetes.",
+        description: "Node taints that all pods of the experiment tolerate, without a time limit.",
         examples: [[{ key: "dedicated", value: "testnet", effect: "NoSchedule" }]],
       }),
   })

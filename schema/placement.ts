@@ -1,3 +1,4 @@
+import { nameSome } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
 import { type Finding, found } from "./fixes.ts";
 import type { Toleration } from "./placement-section.ts";
@@ -62,13 +63,14 @@ export function placementProblems(experiment: Experiment, members: number): Find
   const { zones: written = [], tolerations = [] } = experiment.placement ?? {};
   const listed = Array.isArray(written) ? [] : Object.values(written).flat();
   const zones = declaredZones(experiment, members);
-  const [first] = zones?.values() ?? [];
+  const names = [...new Set(zones?.values())];
+  const wrong = new Set(listed.filter((ordinal, index) => ordinal >= members || listed.indexOf(ordinal) < index));
   return [
     ...found(
-      (new Set(listed).size < listed.length || listed.some((ordinal) => ordinal >= members)) && {
+      wrong.size > 0 && {
         path: "placement.zones",
-        rule: `each ordinal must be from 0 to ${members - 1} and in one zone only.`,
-        fix: { "placement.zones": Object.keys(written) },
+        rule: `each ordinal must be from 0 to ${members - 1} and in one zone only, which is not true of ${nameSome([...wrong].map(String))}.`,
+        fix: ["correct these ordinals", { "placement.zones": Object.keys(written) }],
       },
     ),
     ...tolerations.flatMap(({ key, operator, value }, index) =>
@@ -88,7 +90,8 @@ export function placementProblems(experiment: Experiment, members: number): Find
         return [{ path: `${field}.of`, rule, fix: { [`${field}.of`]: 0 } }];
       }
       const inside = kind === "zone" && zones !== undefined ? membersIn(place, zones) : undefined;
-      const fix = first === undefined ? { "placement.zones": null } : { [field]: first };
+      const fix =
+        names.length === 0 ? { "placement.zones": null } : names.slice(0, 5).map((name) => ({ [field]: name }));
       return typeof inside === "string" ? [{ path: field, rule: `${inside}.`, fix }] : [];
     }),
   ];

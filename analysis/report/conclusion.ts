@@ -29,8 +29,9 @@ function missed({ objectives }: Summary): string {
   const each = objectives
     .filter(({ met, cause, value }) => !met && cause === undefined && (value !== null || causes.length === 0))
     .map((objective) => {
-      const { metric, kind, value, reason } = objective;
-      const found = value === null ? `could not be measured, because ${reason}` : `was ${formatMetric(kind, value)}`;
+      const { metric, kind, value, reason, min = -Infinity, max = Infinity } = objective;
+      const isEmpty = value === null || (min <= value && value <= max);
+      const found = isEmpty ? `could not be measured, because ${reason}` : `was ${formatMetric(kind, value)}`;
       return `${metric} ${found} (wanted: ${formatBounds(objective)})`;
     });
   return `${[...causes, ...each].join("; ")}.`;

@@ -14,7 +14,7 @@ export function placementTable(placed: readonly PlacedRecord[]): Html {
       .sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true }))
       .map(([, pods]) => [
         ...[pods[0]?.zone ?? "none", pods[0]?.node ?? "none", formatCount(pods.length)],
-        nameSome(pods.map(({ pod }) => pod)),
+        nameSome(pods.toSorted((one, other) => (one.ordinal ?? 0) - (other.ordinal ?? 0)).map(({ pod }) => pod)),
       ]),
   );
 }

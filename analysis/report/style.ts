@@ -101,7 +101,7 @@ thead th { color: var(--muted); font-size: 0.85rem; white-space: nowrap; border-
 caption span { display: inline-block; position: sticky; left: 0; max-width: calc(100vw - 2rem); }
 tbody th { font-weight: 600; overflow-wrap: break-word; }
 .figures { text-align: right; white-space: nowrap; }
-.scroll + .scroll, .scroll + figure, figure + .scroll, figure + .head, p + .scroll, .scroll + p, .scroll + h3, p + h3, figure + figure, figure + p, p + figure, dl + .scroll, details + figure, p + h2, pre + h2, pre + h3 { margin-top: 1.75rem; }
+.scroll + .scroll, .scroll + figure, figure + .scroll, figure + .head, p + .scroll, .scroll + p, .scroll + h3, p + h3, figure + figure, figure + p, p + figure, dl + .scroll, dl + figure, details + figure, p + h2, pre + h2, pre + h3 { margin-top: 1.75rem; }
 img { display: block; max-width: 100%; }
 figcaption, .head { display: flex; flex-wrap: wrap; gap: 0.2rem 1.5rem; align-items: baseline; justify-content: space-between; margin-bottom: 0.4rem; }
 .keys { list-style: none; padding: 0; display: flex; flex-wrap: wrap; gap: 0.1rem 1.1rem; font-size: 0.85rem; color: var(--muted); }

@@ -6,6 +6,8 @@ export type NodeProblem = Omit<NodeIncident, "pods">;
 /** A kubelet renews its lease every 10 s. Kubernetes marks the node NotReady only after 40 to 50 s without a renewal. */
 const overdueMs = 13_000;
 const silentMs = 25_000;
+/** A kubelet with a longer lease renews it less often, so these limits grow with the lease. */
+const usualLeaseSeconds = 40;
 
 const readyOf = ({ status }: V1Node) => status?.conditions?.find(({ type }) => type === "Ready");
 
@@ -31,8 +33,11 @@ export function failureBetween(node: V1Node, fromMs: number, toMs: number): Node
 
 /** Detects failed nodes in successive lists of nodes and leases. It measures silence on its own clock, which may differ from theirs. */
 export class NodeHealth {
-  /** By node: the last renewal of its lease, and when that was first seen. */
-  readonly #renewals = new Map<string, { readonly atMs: number; readonly seenAtMs: number }>();
+  /** By node: the last renewal of its lease, when that was first seen, and the length of the lease relative to the usual one. */
+  readonly #renewals = new Map<
+    string,
+    { readonly atMs: number; readonly seenAtMs: number; readonly slowness: number }
+  >();
   /** The nodes whose heartbeat was late in the last list, but not yet missing. */
   overdue: readonly string[] = [];
 
@@ -44,10 +49,14 @@ export class NodeHealth {
 
   problems(nodes: readonly V1Node[], leases: readonly V1Lease[], nowMs: number): NodeProblem[] {
     for (const { metadata: { name = "" } = {}, spec } of leases) {
-      const atMs = Number(spec?.renewTime ?? 0);
-      if (this.#renewals.get(name)?.atMs !== atMs) this.#renewals.set(name, { atMs, seenAtMs: nowMs });
+      const atMs = new Date(spec?.renewTime ?? 0).getTime(); // the client declares a date, but returns a string
+      const slowness = Math.max(1, (spec?.leaseDurationSeconds ?? 0) / usualLeaseSeconds);
+      if (this.#renewals.get(name)?.atMs !== atMs) this.#renewals.set(name, { atMs, seenAtMs: nowMs, slowness });
     }
-    const quietMs = (node: string) => nowMs - (this.#renewals.get(node)?.seenAtMs ?? nowMs);
+    const quietMs = (node: string) => {
+      const { seenAtMs = nowMs, slowness = 1 } = this.#renewals.get(node) ?? {};
+      return (nowMs - seenAtMs) / slowness;
+    };
     const names = nodes.map(({ metadata }) => metadata?.name ?? "");
     this.overdue = names.filter((node) => quietMs(node) >= overdueMs && quietMs(node) < silentMs);
     return nodes.flatMap((object, index) => {

@@ -7,6 +7,7 @@ import { setupLanguage } from "../../schema/systems/custom-setup.ts";
 import { validatorsIn } from "../../schema/systems/custom-twins.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { validatorFields } from "../../schema/validators.ts";
+import { ConfigError } from "../kubernetes/config-error.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
 import { commonVariables, setupInputs } from "./setup-plan.ts";
@@ -15,6 +16,8 @@ export type Section = ExperimentOf<"custom">["network"];
 
 /** The group that answers operations. */
 export const memberGroup = "member";
+
+const mostArgumentBytes = 128 * 1024;
 
 /** A pod as texts of the experiment know it. */
 interface PlannedPod {
@@ -66,8 +69,21 @@ export function planGroups(network: Section, namespace: string, images: (name: s
     return { group, section, set, domain, pods };
   });
   const variables = podListsOf(places, network);
-  const fill = (text: string): string => compileTemplate(text, podLanguage)(variables);
   return places.map(({ section, ...place }) => {
+    const owner = place.group === memberGroup ? "network" : `network.groups.${place.group}`;
+    const fill = (text: string, field: string): string => {
+      const filled = compileTemplate(text, podLanguage)(variables);
+      const bytes = Buffer.byteLength(filled);
+      if (bytes < mostArgumentBytes) return filled;
+      const rule = `it expands to ${bytes} bytes, and Linux starts no program with an argument or variable of 128 KiB or more.`;
+      throw new ConfigError(
+        "network",
+        `${owner}.${field}`,
+        text,
+        rule,
+        "List fewer members, or have the program build the list.",
+      );
+    };
     const image = section.image ?? network.image;
     return {
       ...section,
@@ -75,11 +91,11 @@ export function planGroups(network: Section, namespace: string, images: (name: s
       image: typeof image === "string" ? image : images(madeImage(image)),
       ports: portsFor("TCP", section.ports),
       udpPorts: portsFor("UDP", section.ports),
-      command: section.command?.map(fill),
-      args: section.args?.map(fill),
+      command: section.command?.map((text, index) => fill(text, `command[${index}]`)),
+      args: section.args?.map((text, index) => fill(text, `args[${index}]`)),
       env: Object.fromEntries(
         Object.entries(section.env).flatMap(([name, value]) =>
-          value === null ? [] : [[name, typeof value === "string" ? fill(value) : value]],
+          value === null ? [] : [[name, typeof value === "string" ? fill(value, `env.${name}`) : value]],
         ),
       ),
       volume: section.volume && { path: section.volume.path, size: formatBytes(section.volume.storage) },

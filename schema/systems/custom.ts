@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { usualFaults, volumeFaults } from "../faults.ts";
-import type { Finding } from "../fixes.ts";
+import { type Finding, orMore } from "../fixes.ts";
 import { networkLinks } from "../link-profiles.ts";
 import { mostPods } from "../member-pods.ts";
 import { upgradeWith } from "../upgrades.ts";
@@ -178,10 +178,10 @@ export const custom = defineSystem({
     ...podsIn(section).flatMap(([place, { files }]) => sizeProblems(`${place}.files`, files)),
     ...podsIn(section)
       .filter(([, pods]) => cpuLimitOf(pods) < pods.cpu)
-      .map(([place]) => ({
+      .map(([place, pods]) => ({
         path: `${place}.cpuLimit`,
-        rule: "the limit is below the request in `cpu`.",
-        fix: { [`${place}.cpuLimit`]: null },
+        rule: `the limit of ${cpuLimitOf(pods)} cores is below the request of ${pods.cpu} in \`cpu\`.`,
+        fix: [{ [`${place}.cpuLimit`]: orMore(`${Math.round(1_000 * pods.cpu)}m`) }, "lower `cpu`"],
       })),
   ],
   warnings: (section) => [

@@ -188,10 +188,10 @@ function networkProblems({ fleets, bucketSize }: Section): Finding[] {
       path: "network.fleets",
       rule: `the fleets have ${members} members together, and the limit is ${mostPods}.`,
       fix: Object.fromEntries(
-        fleets.map(({ count }, index) => [
-          `network.fleets[${index}].count`,
-          Math.min(count, Math.floor(mostPods / fleets.length)),
-        ]),
+        fleets.flatMap(({ count }, index) => {
+          const fewer = Math.max(1, Math.floor((count * (mostPods - fleets.length)) / members));
+          return fewer < count ? [[`network.fleets[${index}].count`, fewer]] : [];
+        }),
       ),
     },
     members < 2 && {

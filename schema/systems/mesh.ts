@@ -186,7 +186,7 @@ function trafficProblems(network: Shape, { parameters: { interval } }: Load<{ re
   return [
     {
       path: "workload.parameters.interval",
-      rule: `with ${graph} connections between ${peers} peers, ${perSecond} updates per second would be forwarded.`,
+      rule: `with ${graph} connections between ${peers} peers, ${perSecond} updates per second would be forwarded, and the limit is ${most}.`,
       fix: [
         { "workload.parameters.interval": orMore(`${Math.ceil((peers * perWrite * 1000) / most)}ms`) },
         ...(graph === "tree" ? [] : [{ "network.graph": "tree" }]),

@@ -22,12 +22,16 @@ const pod = (name: string, nodeName: string, metadata: object = {}): V1Pod => ({
 function scene() {
   const state = {
     ...{ nowMs: 0, nodes: [node("busy"), node("idle")], frozenAtMs: new Map<string, number>() },
+    leaseSeconds: 40,
     leaseError: undefined as Error | undefined,
   };
   const leases = () =>
     ["busy", "idle"].map((name) => {
-      const renewTime = new Date(10_000 * Math.floor((state.frozenAtMs.get(name) ?? state.nowMs) / 10_000));
-      return { metadata: { name }, spec: { renewTime } };
+      const everyMs = 250 * state.leaseSeconds;
+      const renewed = new Date(everyMs * Math.floor((state.frozenAtMs.get(name) ?? state.nowMs) / everyMs));
+      // The Kubernetes client leaves this time as a string, despite its type.
+      const renewTime = renewed.toISOString().replace("Z", "000Z") as unknown as Date;
+      return { metadata: { name }, spec: { renewTime, leaseDurationSeconds: state.leaseSeconds } };
     });
   const [warnings, stops]: [string[], string[]] = [[], []];
   const api = {
@@ -107,6 +111,13 @@ describe("the nodes of a run", () => {
     state.nowMs += 10_000;
     await settled;
     expect(watch.incidents).toHaveLength(1);
+  });
+
+  test("a kubelet that is configured to renew its lease rarely does not count as silent", async () => {
+    const { state, warnings, pass } = scene();
+    state.leaseSeconds = 160;
+    await pass(120);
+    expect(warnings).toEqual([]);
   });
 
   test("a user who may not read leases is told so, and still learns of a node that is NotReady", async () => {

@@ -105,3 +105,8 @@ test("the list of 1,000 members is stored once, and the kubelet's expansion give
   expect(expanded).toEqual(planGroups(experimentWith({}, network).network, "orrery-x", String)[0]?.args);
   expect(JSON.stringify(container).length).toBeLessThan(4_000);
 });
+
+test("an argument that Linux would refuse is refused before anything is deployed", async () => {
+  const args = ["--id=1", "{members.map(m, m.host + m.host + m.host + m.host).join(',')}"];
+  await expect(objectsWith({}, { replicas: 1_000, args })).rejects.toThrow(/network\.args\[1\] .* 128 KiB/);
+});
