@@ -1,15 +1,66 @@
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { connectionOf } from "../../kind/paths.ts";
+import { memberFaultKinds } from "../../schema/faults.ts";
+import { linkFaultKinds } from "../../schema/link-faults.ts";
+import { zoneLabel } from "../../schema/places.ts";
+import { OrreryHome } from "../../toolchain/home.ts";
+import { parseRun } from "../support/run-experiment.ts";
+import { expectVerdict, measure } from "../support/verdict.ts";
+import { allFaults, kv, rewiredMesh } from "./kind-experiments.ts";
 import { domain, expectKilledLeader, makeWorkplace, pageStatus, type Workplace } from "./workplace.ts";
 
-/** A cluster of two nodes made by kind, a run with a killed leader on it, its page through the Ingress, and its end. */
+/** A cluster of three nodes in three zones, made by kind. The last test stops one of them for good. */
 const cluster = `trial-${process.pid}`;
-const options = ["--target", "kind", "-T", `cluster=${cluster}`, "nodes=2"];
+const options = ["--target", "kind", "-T", `cluster=${cluster}`, "nodes=3"];
+const [controlPlane, worker, worker2] = [`${cluster}-control-plane`, `${cluster}-worker`, `${cluster}-worker2`];
+const zones = { [controlPlane]: "a", [worker]: "b", [worker2]: "c" };
+const cometbft = resolve("examples/cometbft.yaml");
+const loadBegins = "drivers have joined";
 
 describe("kind", () => {
   let place: Workplace;
 
+  const succeed = async (args: readonly string[], program?: string): Promise<string> => {
+    const { code, stdout, stderr } = await place.inside(args, program);
+    expect(code, stderr).toBe(0);
+    return stdout;
+  };
+  const kubectl = (...args: string[]) => {
+    const { kubeconfig } = connectionOf(OrreryHome.fromEnvironment(), cluster);
+    return succeed(["--kubeconfig", kubeconfig, ...args], place.tools.path("kubectl"));
+  };
+  const write = async (name: string, text: string): Promise<string> => {
+    await writeFile(join(place.folder, `${name}.yaml`), text);
+    return join(place.folder, `${name}.yaml`);
+  };
+  const destroy = (file: string) => succeed(["destroy", file, "--target", "kind", "--remove"]);
+  const destroyAfterTest = (file: string) => onTestFinished(async () => void (await destroy(file)), 600_000);
+
+  /** Runs a command, and does something as soon as the command prints a text. */
+  const reactingTo = async (args: readonly string[], text: string, act?: () => Promise<unknown>) => {
+    let acted: Promise<unknown> | undefined;
+    const outcome = await place.inside(args, undefined, (line) => {
+      if (line.includes(text)) acted ??= act?.();
+    });
+    await acted;
+    return outcome;
+  };
+  const run = async (file: string, onLoad?: () => Promise<unknown>, ...more: string[]) => {
+    const args = ["run", file, "--results", join(place.folder, "results"), "--json", ...more, ...options];
+    return parseRun(await reactingTo(args, loadBegins, onLoad));
+  };
+  const membersOf = async (file: string): Promise<{ ordinal: number; node: string; zone: string }[]> =>
+    JSON.parse(await succeed(["status", file, "--target", "kind", "--json"])).members;
+
   beforeAll(async () => {
-    place = await makeWorkplace("kind-trial", ["kind"]);
+    place = await makeWorkplace("kind-trial", ["kind", "kubectl"], {
+      images: ["fault-agent", "mesh"],
+      files: [cometbft],
+    });
+    await succeed(["up", place.file, ...options]);
+    for (const [node, zone] of Object.entries(zones)) await kubectl("label", "node", node, `${zoneLabel}=${zone}`);
   });
 
   afterAll(async () => {
@@ -19,17 +70,134 @@ describe("kind", () => {
     expect(down.code, down.stderr).toBe(0);
   });
 
-  test("a run on two nodes loses no write when the leader is killed", async () => {
+  test("a run loses no write when the leader is killed, and its page is reached through the Ingress", async () => {
+    destroyAfterTest(place.file);
     await expectKilledLeader(place, "kind", options);
+    expect(await pageStatus(place, controlPlane, `prometheus.${domain}`)).toBe("200");
+    expect(await pageStatus(place, controlPlane, `nobody.${domain}`)).toBe("404");
   });
 
-  test("its page is reached through the Ingress, at the address of the first node", async () => {
-    expect(await pageStatus(place, `${cluster}-control-plane`, `prometheus.${domain}`)).toBe("200");
-    expect(await pageStatus(place, `${cluster}-control-plane`, `nobody.${domain}`)).toBe("404");
+  test("every kind of fault is proved, on members that are selected by their zone and node", async () => {
+    const [file, mesh] = [await write("all", allFaults), await write("mesh", rewiredMesh)];
+    destroyAfterTest(mesh);
+    const outcome = await measure(() => run(file));
+    const members = await membersOf(file);
+    await destroy(file);
+    expectVerdict(outcome, "pass");
+    const rewired = await measure(() => run(mesh));
+    expectVerdict(rewired, "pass");
+    // kind's volumes are folders, which a power failure cannot cut off.
+    const kinds = new Set([...outcome.summary.faults, ...rewired.summary.faults].map(({ kind }) => kind));
+    expect(new Set([...kinds, "power"])).toEqual(new Set([...memberFaultKinds, ...linkFaultKinds]));
+
+    expect(members.map(({ zone }) => zone)).toEqual(members.map(({ node }) => zones[node]));
+    const { choice, links = [] } = outcome.summary.faults.find(({ kind }) => kind === "partition") ?? {};
+    const inZone = members.filter(({ zone }) => zone === "b").map(({ ordinal }) => ordinal);
+    expect(choice).toEqual({ isolate: { ordinals: inZone, place: "zone b" } });
+    expect(links).toHaveLength(2 * inZone.length * (members.length - inZone.length));
+
+    const { target, members: killed = [] } = rewired.summary.faults.find(({ kind }) => kind === "kill") ?? {};
+    const pods = rewired.summary.members?.pods.slice(0, 7).filter(({ pod }) => /^mesh-\d$/.test(pod)) ?? [];
+    const node = pods.find(({ pod }) => pod === "mesh-0")?.node;
+    expect(target).toMatchObject({ place: `node ${node}` });
+    expect(killed.map(({ pod }) => pod)).toEqual(pods.filter((pod) => pod.node === node).map(({ pod }) => pod));
+    expect(killed.length).toBeGreaterThan(1);
   });
 
-  test("destroy leaves nothing of it in the cluster", async () => {
-    const destroyed = await place.inside(["destroy", place.file, ...options, "--remove"]);
-    expect(destroyed.code, destroyed.stderr).toBe(0);
+  test("a CometBFT chain with a setup command passes across nodes", async () => {
+    destroyAfterTest(cometbft);
+    const outcome = await measure(() => run(cometbft));
+    expectVerdict(outcome, "pass");
+    expect(new Set(outcome.summary.members?.pods.map(({ node }) => node)).size).toBeGreaterThan(1);
+  });
+
+  test("a frozen node without members delays no fault, and a node that is tainted later still gets an agent", async () => {
+    const faults = `
+  - {at: 2s, for: 5s, kind: partition, links: {isolate: {ordinals: [0]}}}
+  - {at: 9s, for: 3s, kind: clock, offset: -5m, target: {share: 1}}`;
+    const file = await write("idle", kv("idle", { measure: "16s", faults }));
+    await kubectl("cordon", worker2);
+    await succeed(["up", await write("calm", kv("idle", { measure: "16s" })), ...options]);
+    await kubectl("taint", "node", worker, "late=true:NoSchedule");
+    onTestFinished(async () => {
+      await succeed(["unpause", worker2], "docker");
+      await kubectl("uncordon", worker2);
+      await kubectl("taint", "node", worker, "late-");
+      await destroy(file);
+    }, 600_000);
+    const { summary } = await run(file, () => succeed(["pause", worker2], "docker"));
+    expect(summary.faults).toMatchObject([{ applied: true }, { applied: true }]);
+    expect(summary.reasons.filter(({ machine }) => !machine)).toEqual([]);
+    const warnings = summary.warnings.map(({ text }) => text).join(" ");
+    expect(warnings).not.toContain("after the planned time");
+    expect(warnings).toMatch(/[23] of 3 members share node/);
+  });
+
+  describe("with a worker that has a member, but neither the conductor nor a driver", () => {
+    let victim: { ordinal: number; node: string };
+    const inNamespace = (...args: string[]) => kubectl("--namespace", "orrery-nodes", ...args);
+    const untilReady = () =>
+      inNamespace("wait", "--for=jsonpath={.status.readyReplicas}=3", "statefulset/kv", "--timeout=180s");
+
+    beforeAll(async () => {
+      const file = await write("nodes", kv("nodes", { measure: "10s" }));
+      await kubectl("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=120s");
+      await succeed(["up", file, ...options]);
+      const conductor = await inNamespace(
+        "get",
+        "pods",
+        "-lapp.kubernetes.io/name=conductor",
+        "-ojsonpath={..nodeName}",
+      );
+      victim =
+        (await membersOf(file)).find(({ node }) => node !== controlPlane && node !== conductor) ??
+        expect.fail("no such worker");
+    });
+
+    test("a pod that is deleted during the warm-up ends the run there", async () => {
+      const file = await write("nodes", kv("nodes", { warmup: "1h", measure: "10s" }));
+      const { summary } = await run(file, () => inNamespace("delete", "pod", "kv-0"));
+      await untilReady();
+      expect(summary.reasons.map(({ text }) => text)).toEqual([
+        expect.stringMatching(/^Pod kv-0: deleted/),
+        "The run was ended during the warm-up, because it was already invalid.",
+      ]);
+    });
+
+    test("a replacement that cannot be scheduled is named with the scheduler's reason", async () => {
+      const faults = `[{at: 5s, kind: kill, target: {ordinals: [${victim.ordinal}]}}]`;
+      await kubectl("cordon", victim.node);
+      const { summary, stderr } = await run(await write("nodes", kv("nodes", { measure: "20s", faults })));
+      await kubectl("uncordon", victim.node);
+      await untilReady();
+      expect(stderr).toMatch(new RegExp(`pod kv-${victim.ordinal}: cannot be scheduled .*unschedulable`));
+      expect(summary.reasons[0]?.text).toMatch(/could not be scheduled .*unschedulable/);
+    });
+
+    test("a node that stops in mid-run is named at once and in the verdict, and destroy names the pods on it", async () => {
+      const file = await write("nodes", kv("nodes", { warmup: "1s", measure: "70s" }));
+      await kubectl("cordon", victim.node);
+      const { summary, stderr } = await run(file, () => succeed(["kill", victim.node], "docker"));
+      const named = `node ${victim.node}, which runs kv-${victim.ordinal}`;
+      expect(stderr).toContain(`${named}, stopped responding`);
+      expect(summary.verdict).toBe("invalid");
+      expect(summary.reasons[0]?.text.toLowerCase()).toContain(`${named}, became notready (nodestatusunknown`);
+
+      const remedy = [
+        "delete",
+        "pods",
+        "-n",
+        "orrery-nodes",
+        "--field-selector",
+        `spec.nodeName=${victim.node}`,
+        "--force",
+      ];
+      const args = ["destroy", file, "--target", "kind", "--remove"];
+      const destroyed = await reactingTo(args, `\`kubectl ${remedy.join(" ")}\``, () => kubectl(...remedy));
+      expect(destroyed.stderr).toContain(
+        `waiting for the pods kv-${victim.ordinal} on node ${victim.node}, which became NotReady`,
+      );
+      expect(destroyed.code, destroyed.stderr).toBe(0);
+    });
   });
 });

@@ -24,7 +24,11 @@ export interface Workplace {
   readonly folder: string;
   readonly tools: Tools;
   /** Runs `orrery`, or another program, where the ports of the engine are. */
-  readonly inside: (args: readonly string[], program?: string) => Promise<CommandOutcome>;
+  readonly inside: (
+    args: readonly string[],
+    program?: string,
+    onStderr?: (text: string) => void,
+  ) => Promise<CommandOutcome>;
   /** Ends the engine and removes all files. */
   readonly leave: () => Promise<void>;
 }
@@ -48,16 +52,23 @@ objectives:
   - {metric: lost_writes, max: 0}
 `;
 
+interface Additions {
+  /** Environment of the commands. */
+  readonly variables?: (made: Pick<Workplace, "engine" | "folder" | "tools">) => NodeJS.ProcessEnv;
+  /** Further images to build, by name and by the experiments that need them. */
+  readonly images?: readonly string[];
+  readonly files?: readonly string[];
+}
+
 /**
  * Starts an engine and makes, outside, what cannot be fetched beside it: tools and images.
  *
  * @param wanted Tools that the command takes from the cache, besides Pulumi
- * @param variables Environment of the commands
  */
 export async function makeWorkplace(
   name: string,
   wanted: readonly ToolName[],
-  variables: (made: Pick<Workplace, "engine" | "folder" | "tools">) => NodeJS.ProcessEnv = () => ({}),
+  { variables = () => ({}), images: named = [], files = [] }: Additions = {},
 ): Promise<Workplace> {
   const folder = await mkdtemp(join(tmpdir(), `orrery-${name}-`));
   const file = join(folder, "experiment.yaml");
@@ -66,8 +77,8 @@ export async function makeWorkplace(
   const progress = lineProgress((line) => process.stderr.write(`${line}\n`));
   const tools = await resolveTools(home, [...wanted, ...pulumiTools], { progress });
   await kubernetesPlugin(home, { progress });
-  const images = [...imagesOf((await loadExperiment(file)).experiment, true), "ingress"];
-  const built = await orrery(["images", "build", ...images]);
+  const images = [...imagesOf((await loadExperiment(file)).experiment, true), "ingress", ...named];
+  const built = await orrery(["images", "build", ...images, ...files]);
   expect(built.code, built.stderr).toBe(0);
   const fill = async (env: NodeJS.ProcessEnv) => {
     await makeNodeImage({ home, folder, env });
@@ -75,8 +86,11 @@ export async function makeWorkplace(
   };
   const engine = await dockerEngine(folder, { fill });
   const env = { ORRERY_HOME: home.root, ...engine.env, ...variables({ engine, folder, tools }) };
-  const onStderr = (text: string) => void process.stderr.write(text);
-  const inside = (args: readonly string[], program?: string) => {
+  const inside: Workplace["inside"] = (args, program, listen) => {
+    const onStderr = (text: string) => {
+      process.stderr.write(text);
+      listen?.(text);
+    };
     const command = program === undefined ? [process.execPath, resolve("cli/orrery.js")] : [program];
     const [first = "", ...rest] = [...engine.enter, ...command, ...args];
     return execute(first, rest, { env, onStderr });
