@@ -11,7 +11,7 @@ const toleration = z.strictObject({
     .string()
     .regex(/^[\w./-]+$/, {
       error:
-        "a key has only letters, digits, dots, underscores, dashes and a slash; the taint's value and effect are separate fields",
+        "a key is only the part of a taint before = and :, with letters, digits, dots, underscores, dashes and a slash",
     })
     .optional()
     .meta({ description: "Key of the taint. Default: every key.", examples: ["dedicated"] }),
