@@ -63,6 +63,8 @@ export class BareApiServer {
       ...["--service-account-key-file", join(folder, "accounts.key")],
       ...["--service-account-signing-key-file", join(folder, "accounts.key")],
       ...["--runtime-config", "api/all=true", "--disable-admission-plugins", "ServiceAccount"],
+      // With this feature, kwok's watches fail on an etcd that is too old to report their progress.
+      "--feature-gates=WatchList=false",
     ]);
     let controllers: ReturnType<typeof runInBackground> | undefined;
     const stop = async () => {

@@ -1,0 +1,34 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+
+export interface Usage {
+  readonly seconds: number;
+  /** Includes child processes. */
+  readonly cpuSeconds: number;
+  /** The CPU use in the busiest two seconds. */
+  readonly peakCores: number;
+  /** The peak resident memory of the process itself. */
+  readonly mebibytes: number;
+}
+
+/** Starts Node.js. `usage` resolves when the process has ended, and rejects with its output if it failed. */
+export function measured(args: readonly string[], env: NodeJS.ProcessEnv = {}) {
+  const beganMs = performance.now();
+  const child = spawn(process.execPath, ["--import", join(import.meta.dirname, "preload.ts"), ...args], {
+    env: { ...process.env, CI: "true", ...env },
+  });
+  let output = "";
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on("data", (part: Buffer) => {
+      output += part.toString();
+    });
+  }
+  const usage = once(child, "close").then(([code]): Usage => {
+    const took = /^took (.*)$/m.exec(output)?.[1];
+    if (code !== 0 || took === undefined)
+      throw new Error(`${args.join(" ")} exited with ${code}\n${output.slice(-6_000)}`);
+    return { seconds: (performance.now() - beganMs) / 1_000, ...JSON.parse(took) };
+  });
+  return { usage, stop: () => void child.kill() };
+}
