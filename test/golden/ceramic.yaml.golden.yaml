@@ -226,7 +226,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: ceramic, app.kubernetes.io/name: ceramic, orrery.dev/group: ceramic-0}}
         serviceName: ceramic-0
         template:
-          metadata: {annotations: {orrery.dev/configuration: 78674768901d}, labels: {orrery.dev/group: ceramic-0, owner: network ceramic ceramic}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/configuration: 78674768901d}
+            labels: {orrery.dev/group: ceramic-0, owner: network ceramic ceramic}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -261,7 +263,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             initContainers:
@@ -332,7 +334,9 @@ graph:
         activeDeadlineSeconds: 300
         backoffLimit: 4
         template:
-          metadata: {labels: {owner: network ceramic bootstrap}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: network ceramic bootstrap}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -419,7 +423,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: ceramic, app.kubernetes.io/name: conductor}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: conductor ceramic conductor}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor ceramic conductor}
           spec:
             automountServiceAccountToken: true
             containers:
@@ -536,7 +542,9 @@ graph:
         completions: 1
         parallelism: 1
         template:
-          metadata: {labels: {orrery.dev/run-id: sample, owner: workload ceramic driver}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload ceramic driver}
           spec:
             automountServiceAccountToken: false
             containers:

@@ -125,7 +125,9 @@ graph:
       spec:
         backoffLimit: 0
         template:
-          metadata: {labels: {owner: setup cometbft setup}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: setup cometbft setup}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -213,7 +215,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: custom, orrery.dev/group: member}}
         serviceName: member
         template:
-          metadata: {annotations: {orrery.dev/configuration: b0bc752539a5}, labels: {orrery.dev/group: member, owner: network cometbft custom}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/configuration: b0bc752539a5}
+            labels: {orrery.dev/group: member, owner: network cometbft custom}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -239,7 +243,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             initContainers:
@@ -396,7 +400,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: conductor}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: conductor cometbft conductor}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor cometbft conductor}
           spec:
             automountServiceAccountToken: true
             containers:
@@ -473,7 +479,11 @@ graph:
         podSelector: {matchLabels: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: fault-agent}}
         policyTypes: [Ingress, Egress]
   - orrery:workload:LinkAgents$kubernetes:apps/v1:DaemonSet::link-agents:
-      metadata: {labels: {owner: fault-agent cometbft fault-agent}, name: fault-agent, namespace: orrery-cometbft-faults}
+      metadata:
+        annotations: {pulumi.com/skipAwait: "true"}
+        labels: {owner: fault-agent cometbft fault-agent}
+        name: fault-agent
+        namespace: orrery-cometbft-faults
       spec:
         selector: {matchLabels: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: fault-agent}}
         template:
@@ -499,7 +509,9 @@ graph:
             hostPID: true
             securityContext: {seccompProfile: {type: RuntimeDefault}}
             terminationGracePeriodSeconds: 5
+            tolerations: [{effect: NoSchedule, operator: Exists}]
             volumes: [{name: token, secret: {defaultMode: 288, secretName: fault-agent}}]
+        updateStrategy: {rollingUpdate: {maxUnavailable: 100%}, type: RollingUpdate}
   - orrery:workload:Conductor$kubernetes:networking.k8s.io/v1:NetworkPolicy::conductor-to-link-agents:
       metadata: {labels: {owner: conductor cometbft conductor}, namespace: orrery-cometbft}
       spec:
@@ -598,7 +610,9 @@ graph:
         completions: 1
         parallelism: 1
         template:
-          metadata: {labels: {orrery.dev/run-id: sample, owner: workload cometbft driver}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload cometbft driver}
           spec:
             automountServiceAccountToken: false
             containers:

@@ -81,7 +81,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: custom, orrery.dev/group: member}}
         serviceName: member
         template:
-          metadata: {labels: {orrery.dev/group: member, owner: network etcd custom}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/group: member, owner: network etcd custom}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -110,7 +112,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             securityContext:
@@ -208,7 +210,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: conductor}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: conductor etcd conductor}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor etcd conductor}
           spec:
             automountServiceAccountToken: true
             containers:
@@ -306,7 +310,9 @@ graph:
         completions: 1
         parallelism: 1
         template:
-          metadata: {labels: {orrery.dev/run-id: sample, owner: workload etcd driver}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload etcd driver}
           spec:
             automountServiceAccountToken: false
             containers:

@@ -75,7 +75,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: dht, app.kubernetes.io/name: dht, orrery.dev/fleet: default}}
         serviceName: dht
         template:
-          metadata: {labels: {orrery.dev/fleet: default, owner: network dht dht}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/fleet: default, owner: network dht dht}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -113,7 +115,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             securityContext:
@@ -148,7 +150,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: dht, app.kubernetes.io/name: dht, orrery.dev/fleet: optprov}}
         serviceName: dht
         template:
-          metadata: {labels: {orrery.dev/fleet: optprov, owner: network dht dht}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/fleet: optprov, owner: network dht dht}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -186,7 +190,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             securityContext:
@@ -221,7 +225,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: dht, app.kubernetes.io/name: dht, orrery.dev/fleet: fullrt}}
         serviceName: dht
         template:
-          metadata: {labels: {orrery.dev/fleet: fullrt, owner: network dht dht}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/fleet: fullrt, owner: network dht dht}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -259,7 +265,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             securityContext:
@@ -299,7 +305,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: dht, app.kubernetes.io/name: dht-bootstrap}}
         serviceName: dht-bootstrap
         template:
-          metadata: {labels: {owner: network dht dht-bootstrap}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: network dht dht-bootstrap}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -331,7 +339,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             securityContext:
@@ -367,7 +375,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: dht, app.kubernetes.io/name: dht-database}}
         serviceName: dht-database
         template:
-          metadata: {labels: {owner: network dht dht-database}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: network dht dht-database}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -515,7 +525,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: dht, app.kubernetes.io/name: conductor}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: conductor dht conductor}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor dht conductor}
           spec:
             automountServiceAccountToken: true
             containers:
@@ -723,7 +735,9 @@ graph:
         completions: 1
         parallelism: 1
         template:
-          metadata: {labels: {orrery.dev/run-id: sample, owner: workload dht driver}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload dht driver}
           spec:
             automountServiceAccountToken: false
             containers:

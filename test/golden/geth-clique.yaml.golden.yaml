@@ -198,7 +198,9 @@ graph:
       spec:
         backoffLimit: 0
         template:
-          metadata: {labels: {owner: setup geth-clique setup}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: setup geth-clique setup}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -285,7 +287,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: geth-clique, app.kubernetes.io/name: custom, orrery.dev/group: member}}
         serviceName: member
         template:
-          metadata: {annotations: {orrery.dev/configuration: fca1dc6b625b}, labels: {orrery.dev/group: member, owner: network geth-clique custom}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/configuration: fca1dc6b625b}
+            labels: {orrery.dev/group: member, owner: network geth-clique custom}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -313,7 +317,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             initContainers:
@@ -449,7 +453,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: geth-clique, app.kubernetes.io/name: conductor}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: conductor geth-clique conductor}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor geth-clique conductor}
           spec:
             automountServiceAccountToken: true
             containers:
@@ -526,7 +532,11 @@ graph:
         podSelector: {matchLabels: {app.kubernetes.io/instance: geth-clique, app.kubernetes.io/name: fault-agent}}
         policyTypes: [Ingress, Egress]
   - orrery:workload:LinkAgents$kubernetes:apps/v1:DaemonSet::link-agents:
-      metadata: {labels: {owner: fault-agent geth-clique fault-agent}, name: fault-agent, namespace: orrery-geth-clique-faults}
+      metadata:
+        annotations: {pulumi.com/skipAwait: "true"}
+        labels: {owner: fault-agent geth-clique fault-agent}
+        name: fault-agent
+        namespace: orrery-geth-clique-faults
       spec:
         selector: {matchLabels: {app.kubernetes.io/instance: geth-clique, app.kubernetes.io/name: fault-agent}}
         template:
@@ -552,7 +562,9 @@ graph:
             hostPID: true
             securityContext: {seccompProfile: {type: RuntimeDefault}}
             terminationGracePeriodSeconds: 5
+            tolerations: [{effect: NoSchedule, operator: Exists}]
             volumes: [{name: token, secret: {defaultMode: 288, secretName: fault-agent}}]
+        updateStrategy: {rollingUpdate: {maxUnavailable: 100%}, type: RollingUpdate}
   - orrery:workload:Conductor$kubernetes:networking.k8s.io/v1:NetworkPolicy::conductor-to-link-agents:
       metadata: {labels: {owner: conductor geth-clique conductor}, namespace: orrery-geth-clique}
       spec:
@@ -651,7 +663,9 @@ graph:
         completions: 1
         parallelism: 1
         template:
-          metadata: {labels: {orrery.dev/run-id: sample, owner: workload geth-clique driver}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload geth-clique driver}
           spec:
             automountServiceAccountToken: false
             containers:

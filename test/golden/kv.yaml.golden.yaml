@@ -111,7 +111,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: kv, app.kubernetes.io/name: kv}}
         serviceName: kv
         template:
-          metadata: {labels: {owner: network kv kv}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: network kv kv}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -142,7 +144,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             securityContext:
@@ -240,7 +242,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: kv, app.kubernetes.io/name: conductor}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: conductor kv conductor}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor kv conductor}
           spec:
             automountServiceAccountToken: true
             containers:
@@ -332,7 +336,9 @@ graph:
         completions: 2
         parallelism: 2
         template:
-          metadata: {labels: {orrery.dev/run-id: sample, owner: workload kv driver}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload kv driver}
           spec:
             automountServiceAccountToken: false
             containers:

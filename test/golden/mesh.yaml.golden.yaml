@@ -51,7 +51,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: mesh, app.kubernetes.io/name: mesh-coordinator}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: network mesh mesh-coordinator}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: network mesh mesh-coordinator}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -98,7 +100,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: mesh, app.kubernetes.io/name: mesh}}
         serviceName: mesh
         template:
-          metadata: {labels: {owner: network mesh mesh}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: network mesh mesh}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -118,7 +122,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             securityContext:
@@ -224,7 +228,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: mesh, app.kubernetes.io/name: conductor}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: conductor mesh conductor}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor mesh conductor}
           spec:
             automountServiceAccountToken: true
             containers:
@@ -301,7 +307,11 @@ graph:
         podSelector: {matchLabels: {app.kubernetes.io/instance: mesh, app.kubernetes.io/name: fault-agent}}
         policyTypes: [Ingress, Egress]
   - orrery:workload:LinkAgents$kubernetes:apps/v1:DaemonSet::link-agents:
-      metadata: {labels: {owner: fault-agent mesh fault-agent}, name: fault-agent, namespace: orrery-mesh-faults}
+      metadata:
+        annotations: {pulumi.com/skipAwait: "true"}
+        labels: {owner: fault-agent mesh fault-agent}
+        name: fault-agent
+        namespace: orrery-mesh-faults
       spec:
         selector: {matchLabels: {app.kubernetes.io/instance: mesh, app.kubernetes.io/name: fault-agent}}
         template:
@@ -327,7 +337,9 @@ graph:
             hostPID: true
             securityContext: {seccompProfile: {type: RuntimeDefault}}
             terminationGracePeriodSeconds: 5
+            tolerations: [{effect: NoSchedule, operator: Exists}]
             volumes: [{name: token, secret: {defaultMode: 288, secretName: fault-agent}}]
+        updateStrategy: {rollingUpdate: {maxUnavailable: 100%}, type: RollingUpdate}
   - orrery:workload:Conductor$kubernetes:networking.k8s.io/v1:NetworkPolicy::conductor-to-link-agents:
       metadata: {labels: {owner: conductor mesh conductor}, namespace: orrery-mesh}
       spec:
@@ -465,7 +477,9 @@ graph:
         completions: 1
         parallelism: 1
         template:
-          metadata: {labels: {orrery.dev/run-id: sample, owner: workload mesh driver}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload mesh driver}
           spec:
             automountServiceAccountToken: false
             containers:

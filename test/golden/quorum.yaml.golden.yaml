@@ -268,7 +268,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: quorum, app.kubernetes.io/name: quorum-bootnode}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: network quorum quorum-bootnode}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: network quorum quorum-bootnode}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -336,7 +338,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: quorum, app.kubernetes.io/name: quorum}}
         serviceName: quorum
         template:
-          metadata: {labels: {owner: network quorum quorum}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: network quorum quorum}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -401,7 +405,7 @@ graph:
                 image: orrery.dev/shell:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: shell
-                resources: {limits: {cpu: 500m, memory: 8Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
             enableServiceLinks: false
             initContainers:
@@ -501,7 +505,9 @@ graph:
         replicas: 1
         selector: {matchLabels: {app.kubernetes.io/instance: quorum, app.kubernetes.io/name: racecourse}}
         template:
-          metadata: {labels: {owner: web quorum racecourse}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: web quorum racecourse}
           spec:
             automountServiceAccountToken: false
             containers:
@@ -596,7 +602,9 @@ graph:
         selector: {matchLabels: {app.kubernetes.io/instance: quorum, app.kubernetes.io/name: conductor}}
         strategy: {type: Recreate}
         template:
-          metadata: {labels: {owner: conductor quorum conductor}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor quorum conductor}
           spec:
             automountServiceAccountToken: true
             containers:
@@ -739,7 +747,9 @@ graph:
         completions: 1
         parallelism: 1
         template:
-          metadata: {labels: {orrery.dev/run-id: sample, owner: workload quorum driver}}
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload quorum driver}
           spec:
             automountServiceAccountToken: false
             containers:
