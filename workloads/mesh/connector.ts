@@ -186,9 +186,10 @@ async function tellAny(peers: readonly MemberClient[], body: string): Promise<st
 async function collect(peers: readonly MemberClient[], limit: AbortSignal): Promise<ReadonlyMap<number, Report>> {
   const reports = new Map<number, Report>();
   const writers = new Set(followedWriters(peers).map(({ endpoint }) => endpoint.pod));
+  const path = writers.size < peers.length ? `/report?writers=${[...writers].join(",")}` : "/report";
   const askUntilItAnswers = async (peer: MemberClient): Promise<void> => {
     while (!limit.aborted) {
-      const answer = await get(peer, "/report");
+      const answer = await get(peer, path);
       if (answer !== undefined) {
         const report = reportSchema.parse(answer);
         reports.set(peer.endpoint.ordinal, {
@@ -201,7 +202,7 @@ async function collect(peers: readonly MemberClient[], limit: AbortSignal): Prom
     }
     log("warn", "a peer does not tell what it measured", { peer: peer.endpoint.pod });
   };
-  // Each report has an entry for every peer, so a large network must not deliver them all at once.
+  // A custom peer can ignore the query and report every writer, so a large network must not deliver all reports at once.
   const left = peers.values();
   const work = async (): Promise<void> => {
     for (const peer of left) await askUntilItAnswers(peer);

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use axum::extract::{Path, State};
+use axum::extract::{Path, RawQuery, State};
 use axum::http::StatusCode;
 use axum::routing::{get, post};
 use axum::{Json, Router};
@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use crate::peer::Peer;
 use crate::plan::{LONGEST_VALUE, Plan};
+use crate::report::Report;
 
 type Refusal = (StatusCode, Cow<'static, str>);
 type Shared = State<Arc<Peer>>;
@@ -44,8 +45,11 @@ pub fn router(peer: Arc<Peer>) -> Router {
         .route("/neighbours", get(neighbours))
         .route("/move", post(move_away))
         .route("/entries/{key}", get(read).put(write))
-        .route("/plan", get(|State(peer): Shared| async move { Json(peer.plan()) }).put(publish))
-        .route("/report", get(|State(peer): Shared| async move { Json(peer.report()) }))
+        .route(
+            "/plan",
+            get(|State(peer): Shared| async move { Json(peer.plan()) }).put(publish),
+        )
+        .route("/report", get(report))
         // The whole document as an update of yjs.
         .route("/document", get(|State(peer): Shared| async move { peer.document() }))
         .route("/metrics", get(metrics))
@@ -95,6 +99,17 @@ async fn publish(State(peer): Shared, Json(publication): Json<Publication>) -> R
     }
     peer.publish(&publication.plan, &publication.still);
     Ok(StatusCode::NO_CONTENT)
+}
+
+/// With `?writers=a,b`, the report has the latencies of only these writers.
+async fn report(State(peer): Shared, RawQuery(query): RawQuery) -> Json<Report> {
+    let mut report = peer.report();
+    if let Some(writers) = query.as_deref().and_then(|query| query.strip_prefix("writers=")) {
+        report
+            .received
+            .retain(|from| writers.split(',').any(|name| *name == *from.writer));
+    }
+    Json(report)
 }
 
 async fn metrics(State(peer): Shared) -> String {

@@ -9,7 +9,7 @@ use orrery_mesh::report::Report;
 
 #[allow(dead_code)]
 mod support;
-use support::{Mesh, plan};
+use support::{Mesh, get, plan};
 
 fn sorted(mut names: Vec<String>) -> Vec<String> {
     names.sort();
@@ -126,6 +126,13 @@ fn all_carry_out_a_plan_that_one_was_given_and_measure_every_write() {
         now_ms() > plan.until_ms && reports.iter().all(all_came)
     });
     assert!(reports(&mesh).iter().all(|report| report.written > 0));
+
+    let received = |path: &str| get(&mesh.peers[0], path)["received"].as_array().unwrap().clone();
+    let all = received("/report");
+    assert_eq!(all.len(), 5);
+    let name = |index: usize| all[index]["writer"].as_str().unwrap();
+    let some = received(&format!("/report?writers={},{}", name(1), name(3)));
+    assert_eq!(some, [all[1].clone(), all[3].clone()]);
 }
 
 #[test]

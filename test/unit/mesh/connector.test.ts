@@ -13,6 +13,7 @@ class Mesh {
   readonly entries = new Map<string, string>();
   readonly gone = new Set<number>();
   readonly reports = new Map<number, Partial<Report>>();
+  readonly reportUrls = new Set<string>();
   hasEntries = true;
   plan: Record<string, unknown> | undefined;
   readonly #servers: Server[] = [];
@@ -33,8 +34,9 @@ class Mesh {
           }
           if (url === "/plan" && method === "PUT") this.plan = JSON.parse(body).plan;
           if (url === "/plan") return response.end(JSON.stringify(this.plan ?? null));
-          if (url === "/report") return response.end(JSON.stringify(this.#report(ordinal, size)));
-          return response.end();
+          if (!url.startsWith("/report")) return response.end();
+          this.reportUrls.add(url);
+          return response.end(JSON.stringify(this.#report(ordinal, size)));
         });
         this.#servers.push(server);
         await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -76,9 +78,9 @@ afterEach(async () => {
   mesh.stop();
 });
 
-async function begin(faults: RunSpec["faults"] = []): Promise<readonly Endpoint[]> {
+async function begin(faults: RunSpec["faults"] = [], size = 3): Promise<readonly Endpoint[]> {
   mesh = new Mesh();
-  const endpoints = await mesh.start(3);
+  const endpoints = await mesh.start(size);
   const phases = { warmupMs: 0, measureMs: 60_000, cooldownMs: 0 };
   const parameters = { interval: 1_000, valueSize: 64, entries: 2 };
   const spec = { run: "r1", seed: 1, workers: 1, endpoints, phases, parameters, faults } as unknown as RunSpec;
@@ -139,10 +141,23 @@ test("latencies of all pairs are put together, those of neighbours too", async (
     delivered_ratio: { part: 24, of: 24 },
     write_gap: { value: 1_010 },
   });
+  expect([...mesh.reportUrls]).toEqual(["/report"]);
   const { pairs } = (await connector.tables?.()) ?? {};
   expect(pairs?.rows).toContainEqual({
     ...{ writer: 0, reader: 2, hops: 2, written: 4, received: 4 },
     ...{ p50_ms: 20, p99_ms: 20, max_ms: 20 },
+  });
+});
+
+test("a large network is asked only for the sampled writers, and a peer that received nothing lowers the ratio", async () => {
+  const writers = (await begin([], 202)).filter(({ ordinal }) => ordinal % 2 === 0).map(({ pod }) => pod);
+  mesh.reports.set(1, { received: [] });
+  const { delivered_ratio } = (await measure()) ?? {};
+  expect([...mesh.reportUrls]).toEqual([`/report?writers=${writers.join(",")}`]);
+  expect(delivered_ratio).toEqual({
+    part: 101 * 200 * 4,
+    of: 101 * 201 * 4,
+    note: "a sample: the writes of 101 of 202 peers, followed to every peer",
   });
 });
 

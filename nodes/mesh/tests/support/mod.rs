@@ -1,6 +1,7 @@
 //! Peers and their coordinator in one process, over loopback.
 
-use std::net::{Ipv4Addr, SocketAddr};
+use std::io::{Read, Write};
+use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::ops::Range;
 use std::sync::Arc;
 use std::thread::sleep;
@@ -8,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use orrery_mesh::coordinator::Coordinator;
 use orrery_mesh::graph::{Graph, Kind, Shape};
+use orrery_mesh::http::router;
 use orrery_mesh::link::listen;
 use orrery_mesh::meeting::follow_coordinator;
 use orrery_mesh::peer::Peer;
@@ -31,6 +33,18 @@ fn bind(program: &Runtime, address: SocketAddr) -> (TcpListener, SocketAddr) {
     let listener = program.block_on(TcpListener::bind(address)).unwrap();
     let address = listener.local_addr().unwrap();
     (listener, address)
+}
+
+/// Returns the JSON body of a peer's answer to a GET request.
+pub fn get(peer: &Arc<Peer>, path: &str) -> serde_json::Value {
+    let program = program();
+    let (listener, address) = bind(&program, (Ipv4Addr::LOCALHOST, 0).into());
+    program.spawn(axum::serve(listener, router(peer.clone())).into_future());
+    let mut stream = TcpStream::connect(address).unwrap();
+    write!(stream, "GET {path} HTTP/1.0\r\n\r\n").unwrap();
+    let mut answer = String::new();
+    stream.read_to_string(&mut answer).unwrap();
+    serde_json::from_str(answer.split_once("\r\n\r\n").unwrap().1).unwrap()
 }
 
 fn coordinator(shape: Shape, address: SocketAddr) -> (Runtime, SocketAddr) {
