@@ -2,7 +2,7 @@
  * Measures how Orrery's own cost grows with the members: `node scripts/benchmark-scale.ts [sizes]`. The control plane, Pulumi, the
  * conductor, the driver and the analysis are real. Nodes are kwok's, and members and fault agents are simulated.
  */
-import { mkdtemp, rm, stat, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadExperiment } from "../schema/load.ts";
@@ -48,6 +48,7 @@ async function measureSize(members: number, folder: string, results: string) {
     ...["driver", "fault-agent"].map((image) => `${image}=registry.example/${image}:1`),
   ];
   try {
+    await orrery("preview", ...target); // installs the tools on a fresh machine, which must not count as deployment time
     const up = await orrery("up", ...target);
     const preview = await orrery("preview", ...target);
     console.error(`${members} members: run`);
@@ -55,7 +56,10 @@ async function measureSize(members: number, folder: string, results: string) {
     await orrery("destroy", file, "--context", "bare", "--remove");
     const judge = 'await (await import("./analysis/summary.ts")).analyse(process.argv[1])';
     const judging = await measured(["--input-type=module", "--eval", judge, runFolder]).usage;
-    const report = await orrery("report", name, "--results", results); // it exits with an error unless the run has passed
+    const report = await orrery("report", name, "--results", results);
+    const { verdict } = JSON.parse(await readFile(join(runFolder, "summary.json"), "utf8"));
+    if (verdict !== "pass")
+      throw new Error(`the run in ${runFolder} has the verdict ${verdict}, so its figures do not count`);
     const steps: Record<string, Usage> = { preview, up, ...during, judging, report };
     return { steps, bytes: (await stat(join(runFolder, "report.html"))).size };
   } finally {

@@ -6,7 +6,7 @@ export interface Usage {
   readonly seconds: number;
   /** Includes child processes. */
   readonly cpuSeconds: number;
-  /** The CPU use in the busiest two seconds. */
+  /** The CPU use in the busiest two seconds after the first two. */
   readonly peakCores: number;
   /** The peak resident memory of the process itself. */
   readonly mebibytes: number;

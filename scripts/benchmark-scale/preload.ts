@@ -18,10 +18,13 @@ const cpuSeconds = (): number => {
   return fields.reduce((sum, ticks) => sum + Number(ticks), 0) / 100;
 };
 
-let [before, peakCores] = [0, 0];
+// The first interval is left out: Node.js loads the program in it, on several threads.
+let before: { readonly atMs: number; readonly cpuSeconds: number } | undefined;
+let peakCores = 0;
 setInterval(() => {
-  const now = cpuSeconds();
-  peakCores = Math.max(peakCores, (now - before) / 2);
+  const now = { atMs: performance.now(), cpuSeconds: cpuSeconds() };
+  if (before !== undefined)
+    peakCores = Math.max(peakCores, (now.cpuSeconds - before.cpuSeconds) / ((now.atMs - before.atMs) / 1_000));
   before = now;
 }, 2_000).unref();
 

@@ -150,7 +150,10 @@ export class BareApiServer {
         });
       });
       sent.once("error", reject);
-      sent.end(body === undefined ? undefined : JSON.stringify(body));
+      const content = body === undefined ? undefined : JSON.stringify(body);
+      // Node.js does not frame the body of a DELETE request by itself.
+      if (content !== undefined) sent.setHeader("content-length", Buffer.byteLength(content));
+      sent.end(content);
     });
   }
 

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { V1NodeList } from "@kubernetes/client-node";
+import { CoreV1Api, KubeConfig, makeInformer, type V1NodeList, type V1Pod } from "@kubernetes/client-node";
 import { zoneLabel } from "../../schema/places.ts";
 import { exec } from "../../toolchain/exec.ts";
 import type { OrreryHome } from "../../toolchain/home.ts";
@@ -27,9 +27,34 @@ async function stageOptions(): Promise<string[]> {
     "node/fast/node-initialize",
     "node/heartbeat-with-lease/node-heartbeat-with-lease",
     "pod/fast/pod-ready",
-    "pod/fast/pod-delete",
   ];
   return stages.map((stage) => `--config=${join(JSON.parse(stdout).Dir, "kustomize/stage", stage)}.yaml`);
+}
+
+/**
+ * Removes terminating pods by their UID, as a kubelet does. kwok's own stage deletes by name after each update, and can hit a pod's replacement.
+ *
+ * @returns a function that stops the removal, and returns its errors
+ */
+async function removeTerminatingPods(server: BareApiServer): Promise<() => Promise<unknown[]>> {
+  const config = new KubeConfig();
+  config.loadFromString(server.kubeconfig());
+  const pods = makeInformer(config, "/api/v1/pods", () => config.makeApiClient(CoreV1Api).listPodForAllNamespaces());
+  const errors: unknown[] = [];
+  const remove = async ({ metadata: { namespace, name, uid, deletionTimestamp } = {} }: V1Pod) => {
+    if (deletionTimestamp === undefined) return;
+    const options = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds: 0, preconditions: { uid } };
+    const { status, body } = await server.send("DELETE", `/api/v1/namespaces/${namespace}/pods/${name}`, options);
+    if (![200, 404, 409].includes(status)) errors.push(body); // 404 and 409: it is already gone
+  };
+  pods.on("update", (pod) => void remove(pod).catch((error: unknown) => errors.push(error)));
+  pods.on("error", (error) => errors.push(error));
+  await pods.start();
+  return async () => {
+    const untilNow = [...errors]; // stopping aborts the watch, which is reported as an error
+    await pods.stop();
+    return untilNow;
+  };
 }
 
 /** Starts a cluster with nodes in four zones and one volume, for the conductor. `kwok` and `go` must be on the PATH. */
@@ -50,9 +75,12 @@ export async function startFakeCluster(home: OrreryHome, folder: string, size: n
       "--node-lease-duration-seconds=40",
     ]),
   ];
+  let stopRemoving = async (): Promise<unknown[]> => [];
   const stop = async () => {
+    const errors = await stopRemoving();
     for (const program of programs) await program.stop();
     await server.stop();
+    if (errors.length > 0) throw new AggregateError(errors, "terminating pods could not be removed");
   };
   const create = async (path: string, body: object) => {
     const answer = await server.send("POST", path, body);
@@ -84,6 +112,7 @@ export async function startFakeCluster(home: OrreryHome, folder: string, size: n
       },
     });
     await untilReady(server, size);
+    stopRemoving = await removeTerminatingPods(server);
   } catch (error) {
     await stop();
     throw error;
