@@ -198,7 +198,7 @@ export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<
     if (fault.leaderAfterAtMs !== null) {
       marks.push({ at: at(fault.leaderAfterAtMs), color: "var(--ink)", dash: "dashed", width: 1 });
     }
-    for (const backAtMs of [...fault.members.map(({ readyAtMs }) => readyAtMs), fault.healedAtMs ?? null]) {
+    for (const backAtMs of [...returnTimes(fault.members), fault.healedAtMs ?? null]) {
       if (backAtMs !== null) {
         marks.push({ at: at(backAtMs), color: "var(--good)", dash: "dotted", width: 1.5 });
       }
@@ -219,10 +219,21 @@ export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<
   return { marks, bands, keys: keys.flatMap(([isShown, key]) => (isShown ? key : [])) };
 }
 
+const mostReturnMarks = 10;
+
+/** Many marks would hide the curves, so a large fault shows only its first and last pod. There is no last while one is still down. */
+function returnTimes(members: Happened["faults"][number]["members"]): number[] {
+  const times = members.flatMap(({ readyAtMs }) => readyAtMs ?? []);
+  if (members.length <= mostReturnMarks || times.length === 0) return times;
+  return [Math.min(...times), ...(times.length === members.length ? [Math.max(...times)] : [])];
+}
+
 function backName({ faults }: Happened): string {
   const hasMembers = faults.some(({ members }) => members.length > 0);
   const hasLinks = faults.some(isOnLinks);
-  return [...(hasMembers ? ["pod back"] : []), ...(hasLinks ? ["links restored"] : [])].join(", ");
+  const isSummarised = faults.some(({ members }) => members.length > mostReturnMarks);
+  const back = isSummarised ? "first and last pod back" : "pod back";
+  return [...(hasMembers ? [back] : []), ...(hasLinks ? ["links restored"] : [])].join(", ");
 }
 
 export const looks = [

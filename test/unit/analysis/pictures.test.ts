@@ -1,9 +1,29 @@
 import { describe, expect, test } from "vitest";
+import { type Happened, timeLayer } from "../../../analysis/report/figures.ts";
 import { renderIndex } from "../../../analysis/report/index-page.ts";
 import { traceFigures } from "../../../analysis/report/waterfall.ts";
 import type { Summary } from "../../../schema/summary.ts";
 import { tracesOf } from "../../support/traces.ts";
 import { analysed } from "./run.ts";
+
+describe("the marks of pods that came back from a fault", () => {
+  const marked = (seconds: readonly (number | null)[]) => {
+    const members = seconds.map((second) => ({ readyAtMs: second === null ? null : second * 1_000 }));
+    const happened = { faults: [{ actedAtMs: 0, failover_ms: null, leaderAfterAtMs: null, members }] };
+    const course = { measureFromMs: 0, spec: { phases: { warmupMs: 0, measureMs: 60_000, cooldownMs: 0 } } };
+    const { marks = [], keys = [] } = timeLayer(happened as unknown as Happened, course, 60_000);
+    return { at: marks.filter(({ dash }) => dash === "dotted").map(({ at }) => at), key: keys.at(-1)?.name };
+  };
+  const many = Array.from({ length: 30 }, (_, index) => 40 - index);
+
+  test("show each of a few pods", () => expect(marked([3, 1, null, 2])).toEqual({ at: [3, 1, 2], key: "pod back" }));
+
+  test("show the first and the last of many, but no last one while a pod is down", () => {
+    expect(marked(many)).toEqual({ at: [11, 40], key: "first and last pod back" });
+    expect(marked([...many, null]).at).toEqual([11]);
+    expect(marked(many.map(() => null)).at).toEqual([]);
+  });
+});
 
 describe("the waterfall of sampled operations", () => {
   test("shows of each operation the median and the slowest, member under driver", () => {
