@@ -3,7 +3,7 @@ import { log } from "../../nodes/shared/log.ts";
 import { linkAgentToken } from "../../schema/derived-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { isBlockEvent } from "../../schema/fault-times.ts";
-import { combined, type NetworkEvidence } from "../../schema/links.ts";
+import type { NetworkEvidence } from "../../schema/links.ts";
 import type { WatchedPods } from "../../schema/member-pods.ts";
 import type { FaultEvidence, PlannedFault, RunSpec } from "../../schema/run.ts";
 import type { ConnectorModule } from "../core/connector.ts";
@@ -22,6 +22,7 @@ import type { Kubernetes } from "./kubernetes.ts";
 import type { Members } from "./members.ts";
 import { ChaosMesh } from "./network/chaos-mesh.ts";
 import { LinkControl } from "./network/control.ts";
+import { canReleaseLinks } from "./network/release.ts";
 import { OneAfterTheOther } from "./one-after-the-other.ts";
 import { Outgrown } from "./outgrown.ts";
 import { PodWatch } from "./pod-watch.ts";
@@ -29,8 +30,6 @@ import type { RunState } from "./store.ts";
 
 /** Time in which links get the shapes of a profile. */
 const shapingMs = 1_000;
-/** How long the restored links are probed after the last fault on links, once the delayed packets have arrived. */
-const restoredLinksMs = 10_000;
 /** Members that were changed are as before within this. */
 const restoreLimitMs = 30_000;
 
@@ -150,23 +149,8 @@ export class ScheduledFaults {
       }
     });
     const atBlocks = Promise.allSettled(running.filter((_, place) => isBlockEvent(faults[place]?.when)));
-    const onLinks = running.filter((_, place) => "links" in (faults[place] ?? {}));
-    if (onLinks.length > 0) void Promise.allSettled(onLinks).then(() => this.#releaseLinks());
+    void canReleaseLinks(this.#spec, running, over).then((can) => (can ? this.endLinks() : undefined));
     await Promise.all([...running, atBlocks.then(() => heights?.end())]);
-  }
-
-  /**
-   * Stops probing once no link will be changed again. The agents are not in the path of unchanged links, so an agent that stalls
-   * after this point cannot affect the run.
-   */
-  async #releaseLinks(): Promise<void> {
-    if (this.#spec.linkAgents?.profile !== undefined) return;
-    const { over } = this.#course;
-    const { delayMs, jitterMs, reorderMs } = combined(
-      this.#spec.faults.flatMap((one) => ("links" in one ? one.shape : [])),
-    );
-    await sleep(delayMs + jitterMs + reorderMs + restoredLinksMs, undefined, { signal: over }).catch(() => undefined);
-    if (!over.aborted) await this.endLinks();
   }
 
   /** Has the profile's shapes on the links just before the load begins, after a look at the links as they are. */
