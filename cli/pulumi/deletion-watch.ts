@@ -4,7 +4,7 @@ import { nameSome } from "../../schema/errors.ts";
 import { notReady } from "../cluster/node-health.ts";
 
 const pauseMs = 2_000;
-/** A working kubelet removes a pod within this time after its grace period. */
+/** A kubelet removes a pod within this time after its grace period, unless it is stopping hundreds of pods at once. */
 const patienceMs = 15_000;
 
 type Api = Pick<CoreV1Api, "listNamespacedPod" | "listNode">;
@@ -28,10 +28,12 @@ export function stuckPods(api: Api, namespaces: readonly string[], now = () => p
       const commands = [...new Set(pods.map(({ metadata }) => metadata?.namespace))].map(
         (namespace) => `\`kubectl delete pods -n ${namespace} --field-selector spec.nodeName=${node} --force\``,
       );
+      const problem = failure
+        ? `${failure.what}. Start the node again`
+        : "has not removed them after their grace period. The node is Ready and may only be busy. If it has stopped, start it again";
       const text =
         `waiting for the pods ${nameSome(pods.map(({ metadata }) => metadata?.name ?? ""))} on node ${node}, ` +
-        `which ${failure?.what ?? "has not removed them after their grace period"}. ` +
-        `Start the node again or, if it is gone for good, run ${commands.join(" and ")}`;
+        `which ${problem} or, if it is gone for good, run ${commands.join(" and ")}`;
       return [[node, text] as const];
     });
     return new Map(found);

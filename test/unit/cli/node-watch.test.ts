@@ -153,7 +153,7 @@ test("destroy names the pods on a node that is NotReady at once, and those on a 
     `waiting for the pods kv-0 on node down, which ${lostText}. Start the node again or, if it is gone for good, run \`kubectl delete pods -n orrery-kv --field-selector spec.nodeName=down --force\``,
   ]);
   nowMs = 21_000;
-  expect((await look()).get("silent")).toContain("kv-1 on node silent, which has not removed them");
+  expect((await look()).get("silent")).toMatch(/kv-1 on node silent, which has not removed them.* may only be busy/);
 });
 
 describe("status", () => {
