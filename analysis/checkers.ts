@@ -1,55 +1,50 @@
 import { z } from "zod";
-import type {
-  AnalyzedRun,
-  BuiltInChecker,
-  BuiltInJudgement,
-  RecordedOperation,
-  ViolationKind,
-} from "../checkers/checker.ts";
+import type { AnalyzedRun, BuiltInChecker, BuiltInJudgement, RecordedOperation } from "../checkers/checker.ts";
 import { allCheckers, builtInCheckers, checkersOf } from "../checkers/index.ts";
 import { messageOf } from "../schema/errors.ts";
-import type { Objective } from "../schema/objectives.ts";
 import { type CheckerResult, type ObjectiveResult, spanSchema, textTableSchema } from "../schema/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import type { CheckedProperty, MeasuredRun } from "./measured-run.ts";
+import type { CheckerOutcome, MeasuredRun } from "./measured-run.ts";
+import { outcomeOf } from "./properties.ts";
 import { LoggedOperation } from "./results/events.ts";
 
 /** Runs the built-in checkers of the run's system, and the project's own checkers that the run was started with. */
-export async function runCheckers(run: MeasuredRun): Promise<CheckedProperty[]> {
+export async function runCheckers(run: MeasuredRun): Promise<CheckerOutcome[]> {
   const system = systemOf(run.experiment.network);
   // The connector of any system can deliver the tables of a checker.
   const builtIn = builtInCheckers.filter((one) => one.tables !== undefined || checkersOf(system).includes(one));
-  const results: CheckedProperty[] = [];
+  const results: CheckerOutcome[] = [];
   for (const name of [...builtIn.map((one) => one.name), ...(run.spec.checkers ?? [])]) {
     const checker = allCheckers().find((one) => one.name === name);
     try {
       if (checker === undefined) throw new Error("orrery.config.ts does not list it");
       const judgement = await judgeWith(checker, run);
-      if (judgement !== undefined)
-        results.push({ checker, judgement, violations: violationsOf(checker, judgement, run.objectives) });
+      if (judgement !== undefined) results.push(outcomeOf(checker, judgement, run.experiment));
     } catch (error) {
       const text = `the checker ${name} could not judge the run: ${messageOf(error).replace(/\.$/, "")}.`;
       const fix = "Fix the checker. To judge this run again, delete its summary.json and run `orrery report`.";
       const judgement = { metrics: {}, unknown: [{ text, fix }], coverage: "", section: () => null };
-      results.push({
-        checker: {
-          name,
-          title: checker?.title ?? name,
-          metrics: checker?.metrics ?? {},
-          ...(checker?.check && { check: checker.check }),
-        },
-        judgement,
-        violations: [],
-      });
+      results.push(outcomeOf(checker ?? { name, title: name, metrics: {} }, judgement, run.experiment));
     }
   }
   return results;
 }
 
-const doubts = z.array(z.strictObject({ text: z.string(), fix: z.string(), check: z.string().optional() })).optional();
+const doubt = z.strictObject({
+  text: z.string(),
+  fix: z.string(),
+  property: z.string().optional(),
+  machine: z.literal(true).optional(),
+  check: z.string().optional(),
+});
+const doubts = z.array(doubt).optional();
+const textsByProperty = z.record(z.string(), z.string().min(1)).optional();
 /** Unknown keys are refused, because a misspelled `violations` would otherwise pass the run. */
 const judgementSchema = z.strictObject({
   metrics: z.record(z.string(), z.number()),
+  held: textsByProperty,
+  notChecked: textsByProperty,
+  notApplicable: z.array(z.string()).optional(),
   violations: z
     .array(
       z.strictObject({
@@ -96,42 +91,21 @@ function* operationsOf({ workers }: MeasuredRun): Iterable<RecordedOperation> {
   }
 }
 
-function violationsOf(
-  checker: BuiltInChecker,
-  { violations = [], metrics }: BuiltInJudgement,
-  objectives: readonly Objective[],
-) {
-  return violations.map((violation) => {
-    const rule = checker.violations?.[violation.kind];
-    if (rule === undefined)
-      throw new Error(`judge returned the kind ${violation.kind}, which is not in its \`violations\``);
-    return { ...violation, rule, isAllowed: isAllowed(rule, metrics[rule.metric], objectives) };
-  });
-}
-
-/** A violation is allowed only if its metric shows it, and all objectives on that metric accept the value. */
-function isAllowed(rule: ViolationKind, value: number | undefined, objectives: readonly Objective[]): boolean {
-  const written = objectives.filter(({ metric }) => metric === rule.metric);
-  if (rule.strict || value === undefined || written.length === 0) return false;
-  if (value > (rule.max ?? value)) return written.every(({ max = value }) => value <= max);
-  return value < (rule.min ?? value) && written.every(({ min = value }) => value >= min);
-}
-
 /** True if a checker found a violation that no objective allows. */
-export const hasViolation = (checked: readonly CheckedProperty[]): boolean =>
+export const hasViolation = (checked: readonly CheckerOutcome[]): boolean =>
   checked.some(({ violations }) => violations.some(({ isAllowed }) => !isAllowed));
 
 /** Adds a missed objective for each violation that is not allowed, unless a written objective already reports it. */
 export function withViolations(
   written: readonly ObjectiveResult[],
-  checked: readonly CheckedProperty[],
+  checked: readonly CheckerOutcome[],
 ): ObjectiveResult[] {
   let results = [...written];
   for (const { checker, judgement, violations } of checked) {
     for (const { rule, text, isAllowed } of violations) {
       const { metric, min, max, strict } = rule;
       const isReported = results.some((one) => one.metric === metric && !one.met && (one.implied || !strict));
-      if (isAllowed || isReported) continue;
+      if (metric === undefined || isAllowed || isReported) continue;
       const kind = checker.metrics[metric]?.kind ?? "count";
       const bounds = { ...(min !== undefined && { min }), ...(max !== undefined && { max }) };
       const reason = strict ? text : `${text}; to allow that, add an objective on ${metric}`;
@@ -155,16 +129,18 @@ export function withViolations(
 }
 
 /** Returns the checker's entry in summary.json. */
-export const resultOf = ({
-  checker,
-  judgement: { text, tables = [] },
-  violations,
-}: CheckedProperty): CheckerResult => ({
+export const resultOf = ({ checker, judgement: { text, tables = [] }, violations }: CheckerOutcome): CheckerResult => ({
   name: checker.name,
   title: checker.title,
   ...(text !== undefined && { text }),
-  violations: violations.map(({ kind, rule, text, atMs = null, isAllowed, proof, operations }) => ({
-    ...{ kind, description: rule.description, text, at_ms: atMs, allowed: isAllowed },
+  violations: violations.map(({ kind, property, rule, text, cause, atMs = null, isAllowed, proof, operations }) => ({
+    kind,
+    property,
+    description: rule.description,
+    text,
+    ...(cause !== undefined && { cause }),
+    at_ms: atMs,
+    allowed: isAllowed,
     ...(proof && { proof }),
     ...(operations && { operations: [...operations] }),
   })),

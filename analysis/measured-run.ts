@@ -1,10 +1,11 @@
-import type { BuiltInChecker, BuiltInJudgement, Violation, ViolationKind } from "../checkers/checker.ts";
+import type { BuiltInChecker, BuiltInJudgement, BuiltInViolationKind, Violation } from "../checkers/checker.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import type { LogLine } from "../schema/log-lines.ts";
 import type { Objective } from "../schema/objectives.ts";
 import type { MetricsFile } from "../schema/observed.ts";
 import type { ConductorResult } from "../schema/results.ts";
 import type { RunSpec } from "../schema/run.ts";
+import type { PropertyResult } from "../schema/summary.ts";
 import type { FaultEffect } from "./metrics/effects.ts";
 import type { RunFailover } from "./metrics/failover.ts";
 import type { Halt } from "./metrics/halt.ts";
@@ -45,7 +46,7 @@ export interface MeasuredRun extends Protocol {
 
 /** A run with what its checks and objectives judge. */
 export interface WholeRun extends MeasuredRun {
-  readonly checked: readonly CheckedProperty[];
+  readonly checked: readonly CheckerOutcome[];
   /** Value by metric, in its unit; one without a value is absent. */
   readonly metrics: Readonly<Record<string, number>>;
   /** Metrics without a value because it was worse than could be measured, such as a failover without end. */
@@ -54,9 +55,18 @@ export interface WholeRun extends MeasuredRun {
   readonly noise: Readonly<Record<string, number>>;
 }
 
-/** The judgement of one checker, with its violations compared against the objectives of the experiment. */
-export interface CheckedProperty {
+/** The judgement of one checker, after the objectives and waivers of the experiment were applied. */
+export interface CheckerOutcome {
   readonly checker: Pick<BuiltInChecker, "name" | "title" | "check" | "metrics">;
+  /** Its `unknown` has a doubt for every unknown property, and none for a waived one. */
   readonly judgement: BuiltInJudgement;
-  readonly violations: readonly (Violation & { readonly rule: ViolationKind; readonly isAllowed: boolean })[];
+  readonly violations: readonly JudgedViolation[];
+  readonly properties: readonly PropertyResult[];
+}
+
+export interface JudgedViolation extends Violation {
+  readonly rule: BuiltInViolationKind;
+  readonly property: string;
+  /** An objective allows the violation, or its property is waived. */
+  readonly isAllowed: boolean;
 }

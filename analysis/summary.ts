@@ -5,6 +5,7 @@ import type { Objective } from "../schema/objectives.ts";
 import { podChanges } from "../schema/pod-changes.ts";
 import {
   type ObjectiveResult,
+  type PropertyResult,
   type Reason,
   type Summary,
   summarySchema,
@@ -12,7 +13,7 @@ import {
   type Verdict,
 } from "../schema/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import { resultOf, runCheckers, withViolations } from "./checkers.ts";
+import { hasViolation, resultOf, runCheckers, withViolations } from "./checkers.ts";
 import { clockDriftMs } from "./checks/clock.ts";
 import { judgeValidity } from "./checks/validity.ts";
 import { agree, readSummary, stands } from "./earlier-summary.ts";
@@ -132,6 +133,7 @@ function summaryOf(data: RunData, whole: WholeRun | null): z.input<typeof summar
   const metrics: Metrics = whole?.metrics ?? {};
   const objectives = judged(experiment?.objectives ?? [], whole);
   const { reasons, warnings, checks } = judgeValidity(data, whole);
+  const properties = whole?.checked.flatMap((outcome) => outcome.properties);
   const links = whole === null ? null : linksSummary(whole);
   const reference = whole === null ? undefined : referenceOf(whole);
   return {
@@ -141,11 +143,12 @@ function summaryOf(data: RunData, whole: WholeRun | null): z.input<typeof summar
     system: spec?.system ?? experiment?.network.system ?? "unknown",
     target: environment?.target ?? "unknown",
     started: typeof conductor?.startAtMs === "number" ? new Date(conductor.startAtMs).toISOString() : null,
-    verdict: verdictOf(reasons, objectives),
+    verdict: verdictOf(reasons, objectives, properties ?? []),
     valid: reasons.length === 0,
     reasons,
     warnings: [...warnings, ...remarksOn(data, whole)],
     checks,
+    ...(properties && { properties }),
     objectives,
     metrics: { ...metrics },
     operations: whole === null ? {} : operationsOf(whole),
@@ -194,7 +197,7 @@ function judged(objectives: readonly Objective[], whole: WholeRun | null): Objec
   const metrics = whole?.metrics ?? {};
   const written = judgeObjectives(objectives, metrics, whole);
   const results = whole === null ? written : withViolations([...written, ...unwantedRestarts(whole)], whole.checked);
-  return results.every(({ met }) => met)
+  return results.every(({ met }) => met) && !hasViolation(whole?.checked ?? [])
     ? [...results, ...failingResults(failingOperations(whole?.totals.keys() ?? [], objectives, metrics), metrics)]
     : results;
 }
@@ -266,13 +269,14 @@ function operationsOf({ spec, totals, metrics }: WholeRun): Summary["operations"
   );
 }
 
-/**
- * The verdict: `invalid` when any reason stands against the run, whatever its numbers say; else `fail` when any
- * objective is not met; else `pass`.
- */
-export function verdictOf(reasons: readonly Reason[], objectives: readonly ObjectiveResult[]): Verdict {
-  if (reasons.length > 0) {
-    return "invalid";
-  }
-  return objectives.every((objective) => objective.met) ? "pass" : "fail";
+/** A run passes only if it is valid, meets every objective, and has no violated or unknown property. */
+export function verdictOf(
+  reasons: readonly Reason[],
+  objectives: readonly ObjectiveResult[],
+  properties: readonly PropertyResult[],
+): Verdict {
+  if (reasons.length > 0) return "invalid";
+  const isViolated = properties.some(({ state, allowed }) => state === "violated" && !allowed);
+  if (isViolated || objectives.some(({ met }) => !met)) return "fail";
+  return properties.some(({ state }) => state === "unknown") ? "invalid" : "pass";
 }

@@ -15,10 +15,10 @@ import type { Completed } from "../workloads/core/load.ts";
 type Awaitable<Value> = Value | Promise<Value>;
 
 /**
- * A property that Orrery checks in every run of the systems that the checker applies to.
+ * Checks properties of a network in every run of the systems that it applies to.
  *
- * The same rules apply to all checkers: a violation fails the run even on a busy machine, a result that the checker could not judge
- * makes the run invalid, and the fault search treats every violation as a finding.
+ * Each property ends as held, violated or unknown, and it is unknown unless the checker returns evidence. A violation fails the run
+ * even on a busy machine, and an unknown property makes the run invalid. The fault search uses the same results.
  *
  * @typeParam Observations The data that one worker records.
  */
@@ -27,6 +27,12 @@ export interface Checker<Observations = unknown> {
   readonly name: string;
   /** The heading of the checker's section in the report. */
   readonly title: string;
+  /**
+   * The properties to check, by the name that `waive` uses.
+   *
+   * @default one property with the checker's name and title, whose evidence is the `coverage` of the judgement
+   */
+  readonly properties?: Readonly<Record<string, PropertyDefinition>>;
   /** The metrics that objectives can use, by name. */
   readonly metrics: Readonly<Record<string, MetricDefinition>>;
   /** The kinds of violations that `judge` can return. The fault search names a finding and its file after the kind. */
@@ -39,10 +45,18 @@ export interface Checker<Observations = unknown> {
   judge(run: RecordedRun<Observations>): Awaitable<Judgement>;
 }
 
+/** A statement about the network that a passing run has evidence for. */
+export interface PropertyDefinition {
+  /** The statement without a period, such as `Members agree on final blocks`. */
+  readonly title: string;
+}
+
 /** A kind of violation, defined by the bound that it breaks. An objective on the same metric replaces that bound. */
 export interface ViolationKind {
   /** One sentence for the conclusion of a failed run. */
   readonly description: string;
+  /** The property that is violated. A checker with one property can omit it. */
+  readonly property?: string;
   readonly metric: string;
   readonly min?: number;
   readonly max?: number;
@@ -104,6 +118,12 @@ export interface RecordedRun<Observations = unknown> {
 export interface Judgement {
   /** Values by metric name, in milliseconds, per second, or as a ratio or count. */
   readonly metrics: Readonly<Record<string, number>>;
+  /** The evidence for each property that held: how much was observed, and where. A violation or a doubt overrides it. */
+  readonly held?: Readonly<Record<string, string>>;
+  /** Explains for a property why the design of the experiment cannot show it. The verdict lists it as not checked. */
+  readonly notChecked?: Readonly<Record<string, string>>;
+  /** The properties that have no meaning for this experiment. The verdict omits them. */
+  readonly notApplicable?: readonly string[];
   readonly violations?: readonly Violation[];
   /** Reasons why the checker could not judge the run. */
   readonly unknown?: readonly Doubt[];
@@ -124,7 +144,7 @@ export interface Violation {
   /** A key of the checker's `violations`. */
   readonly kind: string;
   readonly text: string;
-  /** A clause that completes "the run failed because". @default the metric and its value */
+  /** A short clause that completes "the run failed because". @default the description of the kind */
   readonly cause?: string;
   /** Milliseconds into the measure phase. The fault search tries the faults before that time first. */
   readonly atMs?: number;
@@ -137,6 +157,10 @@ export interface Violation {
 export interface Doubt {
   readonly text: string;
   readonly fix: string;
+  /** The property that lacks evidence. @default all properties of the checker */
+  readonly property?: string;
+  /** The machine was too busy, so another run may have the evidence. */
+  readonly machine?: true;
   /** The name of the check that reports the problem. @default the checker's own check */
   readonly check?: string;
 }
@@ -146,8 +170,9 @@ export interface Doubt {
  * store its observations in a format of its own.
  */
 export interface BuiltInChecker<Observations = unknown>
-  extends Omit<Checker<Observations>, "record" | "judge">,
+  extends Omit<Checker<Observations>, "record" | "judge" | "violations">,
     ExperimentRules {
+  readonly violations?: Readonly<Record<string, BuiltInViolationKind>>;
   /** The checker's entry in the list of validity checks, or null for none. @default its name and title */
   readonly check?: { readonly name: string; readonly title: string } | null;
   /** The tables that recorders deliver as `workers/<i>/<name>.parquet`, for `orrery sql`. */
@@ -165,6 +190,9 @@ export interface BuiltInChecker<Observations = unknown>
   /** Returns undefined if the run has nothing to check. */
   judge(run: AnalyzedRun<Observations>): Awaitable<BuiltInJudgement | undefined>;
 }
+
+/** A kind of violation that may have no metric. Only waiving its property then allows it. */
+export type BuiltInViolationKind = Omit<ViolationKind, "metric"> & { readonly metric?: string };
 
 /** The parts of a built-in checker that apply to experiment files. */
 interface ExperimentRules {
@@ -228,6 +256,8 @@ export interface WorkerFiles {
 export type AnalyzedRun<Observations = unknown> = RecordedRun<Observations> & MeasuredRun;
 
 export interface BuiltInJudgement extends Judgement {
+  /** Replaces the titles of properties with those in the terms of this network. */
+  readonly titles?: Readonly<Record<string, string>>;
   /** Explains why a metric has no value, or why its value proves nothing. */
   explain?(metric: string): string | undefined;
   /** The number of events that percentiles are taken over, by the subject of the metric. */

@@ -1,6 +1,6 @@
 import type { MeasuredSystem } from "../schema/metrics.ts";
 import { chain } from "./chain/checker.ts";
-import type { BuiltInChecker, ViolationKind } from "./checker.ts";
+import type { BuiltInChecker, BuiltInViolationKind, PropertyDefinition } from "./checker.ts";
 import { delivery } from "./delivery/checker.ts";
 import { durability } from "./durability/checker.ts";
 import { linearizability } from "./linearizability/checker.ts";
@@ -54,10 +54,20 @@ export const checkersOf = (system: MeasuredSystem): readonly BuiltInChecker[] =>
 export const addedCheckersOf = (system: MeasuredSystem): readonly BuiltInChecker[] =>
   checkersOf(system).filter((checker) => added.includes(checker));
 
+type Declared = Pick<BuiltInChecker, "name" | "title" | "properties">;
+
+/** Returns the properties of a checker. A checker that declares none has one, with its own name. */
+export const propertiesOf = ({ name, title, properties }: Declared): Readonly<Record<string, PropertyDefinition>> =>
+  properties ?? { [name]: { title } };
+
+/** Returns the name of the property that a kind of violation violates. */
+export const violatedProperty = (checker: Declared, kind: BuiltInViolationKind): string | undefined =>
+  kind.property ?? Object.keys(propertiesOf(checker))[0];
+
 /** Returns the kinds of violations that some checkers can report, by name. */
-export const violationKinds = (checkers = allCheckers()): ReadonlyMap<string, ViolationKind> =>
+export const violationKinds = (checkers = allCheckers()): ReadonlyMap<string, BuiltInViolationKind> =>
   new Map(checkers.flatMap(({ violations = {} }) => Object.entries(violations)));
 
 /** Returns the kind of violation on a metric that no objective can allow, if there is one. */
-export const strictViolationOf = (metric: string, checkers = allCheckers()): ViolationKind | undefined =>
+export const strictViolationOf = (metric: string, checkers = allCheckers()): BuiltInViolationKind | undefined =>
   [...violationKinds(checkers).values()].find((kind) => kind.strict && kind.metric === metric);

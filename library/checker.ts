@@ -6,6 +6,7 @@ export type {
   Checker,
   Doubt,
   Judgement,
+  PropertyDefinition,
   RecordedOperation,
   RecordedRun,
   Recorder,

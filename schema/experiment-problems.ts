@@ -15,6 +15,7 @@ import { placementProblems, withDeclaredZones } from "./placement.ts";
 import { traitsOf } from "./promql.ts";
 import { requestProblems } from "./request-problems.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
+import { waiverProblems } from "./waivers.ts";
 
 /** Problems of a well-formed experiment that no single field shows. */
 export function crossFieldProblems(written: Experiment): Problem[] {
@@ -43,6 +44,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     ...timelinesOf(faults).flatMap((timeline) => meetingProblems(timeline, system.members(network))),
     ...objectiveProblems(experiment, system),
     ...checkersOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),
+    ...waiverProblems(experiment, system),
     ...observeProblems(experiment),
     ...logProblems(experiment),
   ];

@@ -116,6 +116,21 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       .max(256)
       .default([])
       .meta({ description: "Conditions that the run must meet to pass." }),
+    waive: z
+      .array(z.string())
+      .max(64)
+      .optional()
+      .meta({
+        description: "Properties that the run does not have to show. The verdict lists them as not checked.",
+        examples: [["catch-up"]],
+      }),
+    recover: durationSchema({ min: "5s", max: "1h" })
+      .optional()
+      .meta({
+        description:
+          "Time after the last fault within which the network must make progress again. Default: any time before the run ends.",
+        examples: ["15s"],
+      }),
     observe: observeSchema,
     ttl: durationSchema({ min: "10m", max: "8760h" })
       .optional()

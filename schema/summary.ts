@@ -111,6 +111,21 @@ export const spanSchema = z.strictObject({
 });
 export type Span = z.output<typeof spanSchema>;
 
+const propertyResultSchema = z.strictObject({
+  /** The name that `waive` uses. */
+  name: z.string(),
+  checker: z.string(),
+  title: z.string(),
+  /** `not-checked`: the experiment waives the property, or its design cannot show it. */
+  state: z.enum(["held", "violated", "unknown", "not-checked"]),
+  /** The evidence, the first violation, or the reason, as a clause. */
+  text: z.string(),
+  /** The property is violated, but within the bounds of an objective. */
+  allowed: z.literal(true).optional(),
+  waived: z.literal(true).optional(),
+});
+export type PropertyResult = z.output<typeof propertyResultSchema>;
+
 const checkerResultSchema = z.strictObject({
   name: z.string(),
   title: z.string(),
@@ -119,11 +134,15 @@ const checkerResultSchema = z.strictObject({
   violations: z.array(
     z.strictObject({
       kind: z.string(),
+      /** The property that it violates; absent in older summaries. */
+      property: z.string().optional(),
       description: z.string(),
       text: z.string(),
+      /** A short clause that completes "the run failed because". */
+      cause: z.string().optional(),
       /** Milliseconds into the measure phase. */
       at_ms: z.number().nullable(),
-      /** An objective of the experiment allows it. */
+      /** An objective of the experiment allows it, or its property is waived. */
       allowed: z.boolean(),
       proof: textTableSchema.optional(),
       operations: z.array(spanSchema).optional(),
@@ -149,6 +168,8 @@ export const summarySchema = z.strictObject({
   warnings: z.array(reasonSchema),
   /** Every validity check, passed ones included. */
   checks: z.array(checkResultSchema),
+  /** The result of each property that applies to the run; absent in older summaries, and when results are damaged. */
+  properties: z.array(propertyResultSchema).optional(),
   objectives: z.array(objectiveResultSchema),
   /** Every metric that has a value, in the unit of its kind. */
   metrics: z.record(z.string(), z.number()),

@@ -84,7 +84,9 @@ function objectivesOf(experiment: Experiment): WrittenObjective[] {
     strictViolationOf(metric, checkersOf(systemOf(experiment.network))) !== undefined;
   const own = experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || isStrict(metric));
   // With these objectives, a run is invalid if it could not have detected the violation.
-  const usual = kinds.filter(({ strict }) => !strict).map((kind) => objectiveOf(kind, experiment));
+  const usual = kinds.flatMap(({ metric, ...kind }) =>
+    kind.strict || metric === undefined ? [] : [objectiveOf({ ...kind, metric }, experiment)],
+  );
   const missing = usual.filter(({ metric }) => own.every((objective) => objective.metric !== metric));
   return [...own.map(writtenObjective), ...missing.filter((objective) => isJudged(experiment, objective))];
 }
@@ -112,7 +114,9 @@ export function objectivesFor(what: string, experiment: Experiment, limitMs: num
   const stall = stallOf(experiment);
   const halt = { metric: what === stall?.finding ? stall.metric : "halt", max: seconds(limitMs) };
   const kind = what === "crash" ? { metric: "restarts", max: 0 } : kindsIn(experiment).get(what);
-  return listText([(kind && objectiveOf(kind, experiment)) ?? own ?? halt]);
+  return listText([
+    kind?.metric === undefined ? (own ?? halt) : objectiveOf({ ...kind, metric: kind.metric }, experiment),
+  ]);
 }
 
 /** Longest time without a write that faults excuse: as long as they last, and the time to recover. */

@@ -23,12 +23,17 @@ const bound = z.number().optional();
 const checkerSchema = z.strictObject({
   name,
   title: z.string(),
+  properties: z
+    .record(name, z.strictObject({ title: z.string() }))
+    .refine((properties) => Object.keys(properties).length > 0, { error: "declare at least one property" })
+    .optional(),
   metrics: z.record(metricName, z.looseObject({ kind: z.enum(metricKinds), text: z.string() })),
   violations: z
     .record(
       name,
       z.strictObject({
         description: z.string(),
+        property: name.optional(),
         metric: metricName,
         min: bound,
         max: bound,
@@ -62,7 +67,11 @@ export async function registerChecker(module: URL): Promise<void> {
     ...Object.keys(data.violations).flatMap((kind) => (violationKinds().has(kind) ? `kind of violation ${kind}` : [])),
   ];
   if (taken !== undefined) throw refuse(`the ${taken} already exists; choose another name.`);
-  for (const [kind, { metric, min, max }] of Object.entries(data.violations)) {
+  const properties = Object.keys(data.properties ?? { [data.name]: true });
+  for (const [kind, { property, metric, min, max }] of Object.entries(data.violations)) {
+    if (property === undefined ? properties.length > 1 : !properties.includes(property)) {
+      throw refuse(`the violation ${kind} needs \`property\` to be one of ${properties.join(", ")}.`);
+    }
     if (!(metric in data.metrics) || (min ?? max) === undefined) {
       throw refuse(`the violation ${kind} needs one of the checker's own metrics, and min or max.`);
     }

@@ -17,7 +17,7 @@ describe("the verdict", () => {
     ["invalid", [reason], [true]],
     ["invalid", [reason, reason], [false]],
   ] as const)("is %s", (verdict, reasons, met) => {
-    expect(verdictOf(reasons, met.map(result))).toBe(verdict);
+    expect(verdictOf(reasons, met.map(result), [])).toBe(verdict);
   });
 });
 
