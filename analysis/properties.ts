@@ -9,8 +9,8 @@ type Declared = Pick<BuiltInChecker, "name" | "title" | "check" | "metrics" | "p
 type Requirements = Pick<Experiment, "objectives" | "waive">;
 
 /**
- * Decides the state of each property of a checker. A waiver takes precedence over a violation, a violation over a doubt, and a doubt
- * over evidence. A property with none of these is unknown.
+ * Decides the state of each property of a checker. The order of precedence is: a waiver, a violation, a doubt, a violation that an
+ * objective allows, `notApplicable`, `notChecked`, and evidence. A property with none of these is unknown.
  *
  * @throws Error if the judgement names a property or a kind of violation that the checker does not declare
  */
@@ -19,7 +19,7 @@ export function outcomeOf(checker: Declared, judgement: BuiltInJudgement, experi
   const { waive = [] } = experiment;
   const violations = (judgement.violations ?? []).map((one) => judgeViolation(one, checker, judgement, experiment));
   const doubts = (judgement.unknown ?? []).filter(({ property = "" }) => !waive.includes(property));
-  const held = checker.properties === undefined ? coverageAsEvidence(checker, judgement) : judgement.held;
+  const held = { ...(checker.properties === undefined && coverageAsEvidence(checker, judgement)), ...judgement.held };
   const unproved: Doubt[] = [];
 
   const stateOf = (name: string, title: string): Omit<PropertyResult, "name" | "checker" | "title"> | undefined => {
@@ -30,14 +30,15 @@ export function outcomeOf(checker: Declared, judgement: BuiltInJudgement, experi
     }
     const failing = own.find(({ isAllowed }) => !isAllowed);
     if (failing !== undefined) return { state: "violated", text: failing.text };
-    const doubt = doubts.find(({ property }) => property === name) ?? doubts.find(({ property }) => !property);
     const isApplicable = !judgement.notApplicable?.includes(name);
-    if (doubt !== undefined && isApplicable) return { state: "unknown", text: withoutPeriod(doubt.text) };
+    const doubt =
+      doubts.find(({ property }) => property === name) ?? doubts.find(({ property }) => !property && isApplicable);
+    if (doubt !== undefined) return { state: "unknown", text: withoutPeriod(doubt.text) };
     if (own[0] !== undefined) return { state: "violated", text: own[0].text, allowed: true };
     if (!isApplicable) return undefined;
-    if (held?.[name]) return { state: "held", text: withoutPeriod(held[name]) };
     const whyNot = judgement.notChecked?.[name];
     if (whyNot) return { state: "not-checked", text: withoutPeriod(whyNot) };
+    if (held[name]) return { state: "held", text: withoutPeriod(held[name]) };
     const text = `the checker ${checker.name} returned no evidence for "${title}"`;
     unproved.push({ text: `${text}.`, fix: `Fix the checker, or add ${name} to \`waive\`.`, property: name });
     return { state: "unknown", text };
@@ -50,7 +51,9 @@ export function outcomeOf(checker: Declared, judgement: BuiltInJudgement, experi
   });
   // A doubt about the whole checker also concerns its metrics, so it remains if an objective may use one.
   const isAllWaived = properties.length > 0 && properties.every(({ waived }) => waived);
-  const hasObjective = experiment.objectives.some(({ metric }) => metric in judgement.metrics);
+  const hasObjective = experiment.objectives.some(
+    ({ metric }) => metric in checker.metrics || metric in judgement.metrics,
+  );
   const unknown = isAllWaived && !hasObjective ? [] : [...doubts, ...unproved];
   return { checker, judgement: { ...judgement, unknown }, violations, properties };
 }
@@ -77,9 +80,12 @@ function judgeViolation(
   { objectives, waive = [] }: Requirements,
 ): JudgedViolation {
   const rule = checker.violations?.[violation.kind];
-  const property = rule && violatedProperty(checker, rule);
-  if (rule === undefined || property === undefined)
+  if (rule === undefined)
     throw new Error(`judge returned the kind ${violation.kind}, which is not in its \`violations\``);
+  const property = violatedProperty(checker, rule);
+  // Without a property, the violation would have no row in the verdict.
+  if (property === undefined || !Object.hasOwn(propertiesOf(checker), property))
+    throw new Error(`the kind ${violation.kind} violates none of the checker's \`properties\``);
   const isAllowed = waive.includes(property) || isWithinObjectives(rule, metrics, objectives);
   return { ...violation, rule, property, isAllowed };
 }
