@@ -132,7 +132,7 @@ function summaryOf(data: RunData, whole: WholeRun | null): z.input<typeof summar
   const folder = resolve(data.folder);
   const metrics: Metrics = whole?.metrics ?? {};
   const objectives = judged(experiment?.objectives ?? [], whole);
-  const { reasons, warnings, checks } = judgeValidity(data, whole);
+  const { reasons, warnings, checks } = judgeValidity(data, whole, objectives);
   const properties = whole?.checked.flatMap((outcome) => outcome.properties);
   const links = whole === null ? null : linksSummary(whole);
   const reference = whole === null ? undefined : referenceOf(whole);

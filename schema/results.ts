@@ -227,6 +227,8 @@ export const workerResultSchema = z.strictObject({
       })
       .optional(),
   }),
+  /** The connector can read writes back, so a `durability` of null means that the read-back failed. Absent in older results. */
+  readsBack: z.literal(true).optional(),
   /** Acknowledged writes read back after the load stopped. */
   durability: z
     .strictObject({

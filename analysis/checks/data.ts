@@ -36,7 +36,7 @@ function compareRecords(worker: WorkerData, name: string, found: Findings): void
     differ("there are events but no counters");
     return;
   }
-  const { outcomes, latenciesUs } = measuredEvents(worker, name);
+  const { outcomes, latenciesUs, logged } = measuredEvents(worker, name);
   const compare = (what: string, counter: number, other: number, record = "events"): boolean => {
     if (counter !== other) {
       differ(`${formatCount(counter)} ${what} by the counters, ${formatCount(other)} by the ${record}`);
@@ -47,6 +47,9 @@ function compareRecords(worker: WorkerData, name: string, found: Findings): void
   compare("operations offered", counted.offered, counted.sent + counted.dropped);
   compare("operations sent", counted.sent, latenciesUs.length);
   compare("operations answered", answered, latenciesUs.length);
+  // Only the intervals count the warm-up, whose operations checkers judge too.
+  const completed = counted.intervals.reduce((sum, interval) => sum + interval.completed, 0);
+  compare("operations of all phases", completed, logged);
   const counters: Readonly<Record<string, number>> = { ok: counted.succeeded, ...counted.errors };
   for (const code of new Set([...outcomes.keys(), ...Object.keys(counters)])) {
     compare(code === "ok" ? "successes" : `errors "${code}"`, counters[code] ?? 0, outcomes.get(code) ?? 0);
@@ -66,19 +69,21 @@ function compareRecords(worker: WorkerData, name: string, found: Findings): void
   }
 }
 
-/** The events of an operation in the measure phase: how often each outcome came, and their latencies. */
+/** Counts all events of an operation, and returns the outcomes and latencies of those in the measure phase. */
 function measuredEvents(worker: WorkerData, name: string) {
   const outcomes = new Map<string, number>();
   const latenciesUs = new Numbers();
   let succeeded = 0;
+  let logged = 0;
   const count = (one: LoggedOperation): void => {
+    logged += 1;
     if (!one.measured) return;
     latenciesUs.push(one.completedUs - one.intendedUs);
     if (one.ok) succeeded += 1;
     else outcomes.set(one.outcome, (outcomes.get(one.outcome) ?? 0) + 1);
   };
   eachOperation([worker], count, [name]);
-  return { outcomes: new Map([["ok", succeeded], ...outcomes]), latenciesUs: latenciesUs.all };
+  return { outcomes: new Map([["ok", succeeded], ...outcomes]), latenciesUs: latenciesUs.all, logged };
 }
 
 /** Enough operations lie beyond every percentile an objective judges. */

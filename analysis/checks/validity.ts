@@ -1,6 +1,8 @@
-import type { Judgement } from "../../checkers/checker.ts";
+import type { Doubt, Judgement } from "../../checkers/checker.ts";
 import { builtInCheckers } from "../../checkers/index.ts";
-import type { CheckResult, Reason, Summary } from "../../schema/summary.ts";
+import { parseMetric } from "../../schema/metrics.ts";
+import type { CheckResult, ObjectiveResult, Reason, Summary } from "../../schema/summary.ts";
+import { systemOf } from "../../schema/systems/index.ts";
 import { hasViolation } from "../checkers.ts";
 import type { Protocol, WholeRun } from "../measured-run.ts";
 import { plural, sentence } from "../report/format.ts";
@@ -49,8 +51,13 @@ export const dataChecks: Checks<WholeRun> = [
   ["noise-floor", noiseCheck],
 ];
 
-/** Asks every question that can be asked of this run. `whole` is null when results are damaged. */
-export function judgeValidity(data: RunData, whole: WholeRun | null): Pick<Summary, "reasons" | "warnings" | "checks"> {
+/** Asks every question that can be asked of this run. `complete` is null when results are damaged. */
+export function judgeValidity(
+  data: RunData,
+  complete: WholeRun | null,
+  objectives: readonly ObjectiveResult[],
+): Pick<Summary, "reasons" | "warnings" | "checks"> {
+  const whole = complete && failsWithoutDoubt(complete, objectives) ? withPropertyWarnings(complete) : complete;
   const { spec, conductor, experiment, environment } = data;
   const protocol = spec === null || conductor === null ? null : { spec, conductor, experiment, environment };
   // The faults and links of a run that ended in the warm-up were never tried, so their absence is not a finding.
@@ -70,6 +77,33 @@ export function judgeValidity(data: RunData, whole: WholeRun | null): Pick<Summa
   return whole !== null && hasViolation(whole.checked) && !against.some(({ check }) => check === "events-disagree")
     ? { reasons: [], warnings: [...against, ...warnings], checks }
     : { reasons: against, warnings, checks };
+}
+
+/** True if the run missed an objective that does not depend on a checker with doubts. */
+function failsWithoutDoubt({ checked, experiment }: WholeRun, objectives: readonly ObjectiveResult[]): boolean {
+  const system = systemOf(experiment.network);
+  const doubting = checked.flatMap(({ checker, judgement }) => (judgement.unknown?.length ? checker.name : []));
+  return objectives.some(
+    ({ met, metric }) => !met && !doubting.includes(parseMetric(metric, system)?.checker?.name ?? ""),
+  );
+}
+
+/**
+ * Turns doubts about single properties into warnings. An unknown property prevents a pass, but it must not hide a failure: a network
+ * that has crashed cannot be read back either. A busy machine may have caused the failure too, so such a doubt remains.
+ */
+function withPropertyWarnings(run: WholeRun): WholeRun {
+  const isWarning = ({ property, machine }: Doubt): boolean => property !== undefined && !machine;
+  const checked = run.checked.map((outcome) => {
+    const { unknown = [], warnings = [] } = outcome.judgement;
+    const judgement = {
+      ...outcome.judgement,
+      unknown: unknown.filter((doubt) => !isWarning(doubt)),
+      warnings: [...unknown.filter(isWarning), ...warnings],
+    };
+    return { ...outcome, judgement };
+  });
+  return { ...run, checked };
 }
 
 /** Turns the doubts of each checker into a validity check. Built-in checkers with nothing to check are listed as skipped. */
@@ -100,8 +134,11 @@ const withDoubts =
 
 function addDoubts(judgement: Judgement | undefined, found: Findings, isWanted: (check?: string) => boolean): void {
   const { unknown = [], warnings = [] } = judgement ?? {};
-  for (const doubt of unknown) if (isWanted(doubt.check)) found.all.push({ ...doubt, severity: "failure" });
-  for (const doubt of warnings) if (isWanted(doubt.check)) found.all.push({ ...doubt, severity: "warning" });
+  // One gap in the observations can leave several properties unknown.
+  const distinct = (doubts: readonly Doubt[]) =>
+    new Map(doubts.filter(({ check }) => isWanted(check)).map((doubt) => [doubt.text, doubt])).values();
+  for (const doubt of distinct(unknown)) found.all.push({ ...doubt, severity: "failure" });
+  for (const doubt of distinct(warnings)) found.all.push({ ...doubt, severity: "warning" });
 }
 
 interface Judged {

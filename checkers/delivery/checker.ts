@@ -15,6 +15,8 @@ export const delivery: BuiltInChecker = {
   title: "Between peers",
   check: null,
   appliesTo: ({ reportsDelivery }) => reportsDelivery === true,
+  // Only objectives say how much delivery is enough, so the checker has no property.
+  properties: {},
   metrics: {
     message_latency: {
       kind: "duration",

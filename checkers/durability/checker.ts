@@ -6,6 +6,10 @@ export const durability: BuiltInChecker = {
   name: "durability",
   title: "Durability",
   check: { name: "durability-unread", title: "Were enough acknowledged writes read back to detect a loss?" },
+  properties: {
+    durability: { title: "Acknowledged writes are kept" },
+    convergence: { title: "No member lacks writes that others have" },
+  },
   metrics: {
     lost_writes: {
       kind: "count",
@@ -21,8 +25,18 @@ export const durability: BuiltInChecker = {
     },
   },
   violations: {
-    "lost-writes": { description: "The network lost acknowledged writes.", metric: "lost_writes", max: 0 },
-    "different-data": { description: "Members still disagreed after the run.", metric: "missing_writes", max: 0 },
+    "lost-writes": {
+      description: "The network lost acknowledged writes.",
+      property: "durability",
+      metric: "lost_writes",
+      max: 0,
+    },
+    "different-data": {
+      description: "Members still disagreed after the run.",
+      property: "convergence",
+      metric: "missing_writes",
+      max: 0,
+    },
   },
   judgedOperations: ({ subject }, { judged }) =>
     (subject === "missing_writes" ? judged?.missing_writes : undefined) ?? judged?.lost_writes,

@@ -1,29 +1,33 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import type { LostWrite } from "../../schema/results.ts";
+import { systemOf } from "../../schema/systems/index.ts";
+import { honestMembers } from "../../schema/validators.ts";
 import type { BuiltInJudgement, Violation } from "../checker.ts";
-import { lossText, lostWriteCells, lostWriteHeads, shownLossText, writesText } from "./text.ts";
+import { causeTexts, lossText, lostWriteCells, lostWriteHeads, shownLossText, writesText } from "./text.ts";
 import { durabilityOf } from "./totals.ts";
-import { doubtsOf } from "./validity.ts";
+import { assessReadBack } from "./validity.ts";
 
-/** Sums the read-back results of all workers. */
+/** Sums the read-back results of all workers. Returns undefined if the run has no writes that can be read back. */
 export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
   const totals = durabilityOf(run.workers);
+  const properties = applicableProperties(run);
+  const assessment = {
+    ...assessReadBack(run, totals, properties),
+    notApplicable: ["durability", "convergence"].filter((name) => !properties.includes(name)),
+  };
   if (totals === null) {
-    if (!run.objectives.some(({ metric }) => metric === "lost_writes" || metric === "missing_writes")) return undefined;
-    return {
-      metrics: {},
-      ...doubtsOf(run, null),
-      coverage: "",
-      explain: () => "no worker read its writes back",
-      section: () => null,
-    };
+    if (properties.length === 0) return undefined;
+    const why = "no worker read its writes back";
+    return { metrics: {}, ...assessment, coverage: `${why}.`, explain: () => why, section: () => null };
   }
   const { acknowledged, lost, missing, examples = [] } = totals;
+  const causes = causeTexts(totals);
   const violation = (kind: string, caption: string, isLost: boolean): Violation => {
     const own = examples.filter((example) => (example.lost ?? true) === isLost);
     const atMs = lastWriteMs(own, run);
     const proof = { caption, heads: lostWriteHeads, rows: own.map(lostWriteCells) };
-    return { kind, text: lossText(totals), ...(atMs !== undefined && { atMs }), proof };
+    const cause = isLost ? causes.lost : causes.missing;
+    return { kind, text: lossText(totals), cause, ...(atMs !== undefined && { atMs }), proof };
   };
   return {
     metrics: { lost_writes: lost, ...(missing !== undefined && { missing_writes: missing }) },
@@ -31,7 +35,7 @@ export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
       ...(lost > 0 ? [violation("lost-writes", "Lost writes", true)] : []),
       ...((missing ?? 0) > 0 ? [violation("different-data", "Missing writes", false)] : []),
     ],
-    ...doubtsOf(run, totals),
+    ...assessment,
     coverage: `${shownLossText(totals)}.`,
     ...(acknowledged > 0 && { text: writesText(totals) }),
     explain: (metric) => {
@@ -40,6 +44,21 @@ export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
     },
     amend: (summary) => ({ ...summary, durability: totals }),
   };
+}
+
+/** Returns the properties that apply. The experiment decides that, so that a failed read-back cannot hide them. */
+function applicableProperties({ experiment, spec, workers, objectives }: MeasuredRun): string[] {
+  const { judged, writes } = systemOf(experiment.network);
+  // A system without a list of the writes that are read back may have a connector that cannot read any.
+  const readsBack = workers.some(({ result }) => result.readsBack || result.durability !== null);
+  const readable = judged?.lost_writes ?? (readsBack ? writes : []);
+  const applies =
+    readable.some((name) => name in spec.operations) ||
+    workers.some(({ result }) => (result.durability?.acknowledged ?? 0) > 0) ||
+    objectives.some(({ metric }) => metric === "lost_writes" || metric === "missing_writes");
+  if (!applies) return [];
+  const comparesMembers = judged?.missing_writes?.length !== 0 && honestMembers(spec.endpoints).length > 1;
+  return comparesMembers ? ["durability", "convergence"] : ["durability"];
 }
 
 /** Returns when the last write to any of these keys was acknowledged. The fault that lost it came soon after. */

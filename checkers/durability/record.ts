@@ -36,6 +36,6 @@ export function record({ spec, index, connector, stop, hung }: DriverWorker): Bu
       if (result.keysUnread > 0) log("warn", "keys could not be read back", { keys: result.keysUnread, reasons });
       durability = result;
     },
-    finish: () => ({ result: { durability } }),
+    finish: () => ({ result: { durability, readsBack: true } }),
   };
 }

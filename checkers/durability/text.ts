@@ -42,6 +42,32 @@ export function writesText(found: Found): string {
     : shownLossText(found).replace("read back", "read back and none was lost");
 }
 
+/** `327 of 637 acknowledged writes were read back, enough to detect a loss of 2 % or more` */
+export function keptText({ acknowledged, keys_checked: read, shown_loss: shown }: Found): string {
+  const sample = `${formatCount(read)} of ${plural(acknowledged, "acknowledged write")} ${read === 1 ? "was" : "were"} read back`;
+  if (shown === undefined || read >= acknowledged) return sample;
+  return shown === 1
+    ? `${sample}, too few to be sure of detecting a loss`
+    : `${sample}, enough to detect a loss of ${formatAtMost(shown)} or more`;
+}
+
+/** `327 keys were compared at 3 members`, or `327 keys were each compared at 20 of 200 members` */
+export function comparedText({ keys_checked: read, members_per_key: perKey, members = [] }: Found): string {
+  const keys = `${plural(read, "key")} ${read === 1 ? "was" : "were"}`;
+  const all = plural(members.filter((member) => member.keys > 0).length, "member");
+  return perKey === undefined ? `${keys} compared at ${all}` : `${keys} each compared at ${perKey} of ${all}`;
+}
+
+/** Returns the clauses that complete "the run failed because". */
+export function causeTexts({ acknowledged, lost, missing = 0, members = [] }: Found) {
+  const lacking = members.filter(({ lacks }) => lacks > 0).map(({ ordinal }) => ordinal);
+  const all = plural(acknowledged, "acknowledged write");
+  return {
+    lost: `the network lost ${formatCount(lost)} of ${all}`,
+    missing: `${formatCount(missing)} of ${all} ${missing === 1 ? "is" : "are"} missing at ${membersText(lacking)}`,
+  };
+}
+
 /** `none was lost`, `3 were lost, 12 are missing at member 1` */
 export function lossText({ lost, missing = 0, members = [] }: Found): string {
   const lacking = members.filter(({ lacks }) => lacks > 0).map(({ ordinal }) => ordinal);

@@ -1,10 +1,12 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { plural } from "../../analysis/report/format.ts";
-import { eachOperation } from "../../analysis/results/events.ts";
-import type { Doubt } from "../checker.ts";
+import { formatCount, plural } from "../../analysis/report/format.ts";
+import { effectOf } from "../../analysis/results/events.ts";
+import type { WorkerData } from "../../analysis/results/read.ts";
+import type { BuiltInJudgement, Doubt } from "../checker.ts";
 import { countRevealingKeys } from "./revealing-keys.ts";
 import { lossToShow } from "./sample-size.ts";
-import { membersText, shownLossText } from "./text.ts";
+import { findSilentMembers } from "./silent-members.ts";
+import { comparedText, keptText, membersText, shownLossText } from "./text.ts";
 import type { durabilityOf } from "./totals.ts";
 
 export const fixes = {
@@ -12,6 +14,8 @@ export const fixes = {
     "Check that the network serves requests at the end of the run, or lengthen workload.phases.cooldown; then run again.",
   faster: "Check the members' logs for why they did not return these keys at the end of the run.",
   more: "Write more: measure longer (workload.phases.measure), raise the rate, or give writes more weight (workload.operations). A custom client can write a larger share of its keys only once.",
+  hung: "Read the worker's log. Writes are not read back if an operation of the connector ignores its time limit.",
+  report: "The driver lost writes from its records: report it with the run folder, and do not use this run.",
   moreKeys:
     "Start the fault later or raise the write rate, so that more is written before it; or add reads that must return the latest value.",
 } as const;
@@ -19,63 +23,99 @@ export const fixes = {
 /** With fewer keys that keep the value written before a fault, a loss may go undetected. */
 const fewestRevealingKeys = 10;
 
-type Totals = ReturnType<typeof durabilityOf>;
+type Totals = NonNullable<ReturnType<typeof durabilityOf>>;
 
-/** Checks that enough writes were read back to detect a loss. Most gaps invalidate a run only if an objective counts lost writes. */
-export function doubtsOf(run: MeasuredRun, totals: Totals): { unknown: Doubt[]; warnings: Doubt[] } {
-  const { workers, objectives } = run;
-  const hasObjective = (name: string): boolean => objectives.some(({ metric }) => metric === name);
-  const isJudged = hasObjective("lost_writes") || hasObjective("missing_writes");
-  const [unknown, warnings]: [Doubt[], Doubt[]] = [[], []];
-  const gaps = isJudged ? unknown : warnings;
-  const without = workers.filter(({ result }) => result.durability === null).length;
-  if (without > 0)
-    gaps.push({ text: `${plural(without, "worker")} did not read back the acknowledged writes.`, fix: fixes.serve });
-  const { acknowledged = 0, keys_checked: checked = 0, keys_unread: unread = 0, members = [] } = totals ?? {};
-  if (unread > 0) {
-    const text = `${plural(unread, "key")} could not be read back; the affected writes may be lost.`;
-    gaps.push({ text, fix: checked > 0 ? fixes.faster : fixes.serve });
-  } else if (acknowledged > 0 && checked === 0) {
-    gaps.push({ text: "writes were acknowledged, but no key was read back.", fix: fixes.serve });
-  }
-  if (isJudged && gaps.length === 0 && totals !== null && acknowledged > 0 && hidesLosses(totals)) {
-    unknown.push({ text: `${shownLossText(totals)}.`, fix: fixes.more });
-  }
-
-  const asked = (checked * (totals?.members_per_key ?? members.length)) / members.length;
-  const silent = members.filter(({ keys }) => keys < asked / 2).map(({ ordinal }) => ordinal);
-  if (silent.length > 0 && hasObjective("missing_writes")) {
-    const text = `${membersText(silent)} answered for few or no keys, so missing writes cannot be detected there.`;
-    unknown.push({ text, fix: fixes.serve });
-  } else if (silent.length > 0 && !hasLeader(run)) {
-    const served = new Set<number>();
-    eachOperation(workers, ({ ok, endpoint }) => {
-      if (ok) served.add(endpoint);
-    });
-    const gone = silent.filter((ordinal) => served.has(ordinal));
-    const text = `${membersText(gone)} answered during the load but not after it, and may have stopped serving.`;
-    if (gone.length > 0) warnings.push({ text, fix: fixes.serve });
-  }
-
-  const revealing = hasObjective("lost_writes") ? countRevealingKeys(run, fewestRevealingKeys) : undefined;
-  if (revealing !== undefined && revealing < fewestRevealingKeys) {
-    const which = revealing === 0 ? "every key" : `all but ${plural(revealing, "key")}`;
-    const text = `${which} written before the fault had been overwritten before being read, so lost writes could go undetected.`;
-    (revealing === 0 ? unknown : warnings).push({ check: "nothing-judged", text, fix: fixes.moreKeys });
-  }
-
-  const overruled = workers.reduce((sum, { result }) => sum + (result.durability?.overruled ?? 0), 0);
-  if (overruled > 0) {
-    const text = `${overruled} acknowledged writes were discarded by the system's conflict resolution; they do not count as lost.`;
-    warnings.push({ check: "overruled-writes", text, fix: "See workloads/<system>/README.md for when that happens." });
-  }
-  return { unknown, warnings };
+/** What the read-back shows for one property. */
+interface Evidence {
+  readonly held?: string;
+  readonly notChecked?: string;
+  readonly unknown?: readonly Doubt[];
+  readonly warnings?: readonly Doubt[];
 }
 
-/** True if a tenth of the acknowledged writes, rounded up, could be lost undetected. */
-const hidesLosses = ({ acknowledged, shown_loss: shown = 0 }: NonNullable<Totals>): boolean =>
-  Math.round(shown * acknowledged) > Math.ceil(acknowledged * lossToShow.share);
+type Assessment = Pick<BuiltInJudgement, "held" | "notChecked" | "notApplicable" | "unknown" | "warnings">;
 
-/** True if the experiment describes a leader. Other members may then decline requests. */
-const hasLeader = ({ experiment: { network } }: MeasuredRun): boolean =>
-  "role" in network && network.role !== undefined;
+/** Decides what the read-back shows for each of the properties that apply. */
+export function assessReadBack(run: MeasuredRun, totals: Totals | null, properties: readonly string[]): Assessment {
+  const gaps = [...run.workers.flatMap(workerGaps), ...(totals === null ? [] : unreadGaps(totals))];
+  const evidenceFor = (property: string): Evidence => {
+    if (totals === null || gaps.length > 0) return { unknown: gaps };
+    if (totals.acknowledged === 0) return { notChecked: "no write was acknowledged" };
+    return property === "durability" ? lossEvidence(run, totals) : convergenceEvidence(run, totals);
+  };
+  const all = properties.map((property) => ({ property, ...evidenceFor(property) }));
+  return {
+    held: Object.fromEntries(all.flatMap(({ property, held }) => (held ? [[property, held]] : []))),
+    notChecked: Object.fromEntries(
+      all.flatMap(({ property, notChecked }) => (notChecked ? [[property, notChecked]] : [])),
+    ),
+    unknown: all.flatMap(({ property, unknown = [] }) => unknown.map((doubt) => ({ ...doubt, property }))),
+    warnings: [...all.flatMap(({ warnings = [] }) => warnings), ...overruledWarnings(run)],
+  };
+}
+
+/** Checks that a worker read back, and that it knew of every acknowledged write in its event log. */
+function workerGaps({ index, result: { durability }, events }: WorkerData): Doubt[] {
+  if (durability === null) return [{ text: `worker ${index} did not read its writes back.`, fix: fixes.hung }];
+  const { accesses, outcomes, outcome } = events;
+  let logged = 0;
+  for (let row = 0; accesses !== null && row < events.rows; row += 1) {
+    if (effectOf(accesses, row) !== undefined && outcomes[outcome[row] ?? -1] === "ok") logged += 1;
+  }
+  if (durability.acknowledged < logged) {
+    const text = `worker ${index} tracked ${plural(durability.acknowledged, "write")} for the read-back, but ${formatCount(logged)} were acknowledged.`;
+    return [{ text, fix: fixes.report }];
+  }
+  const isEmpty = durability.acknowledged > 0 && durability.keysChecked + durability.keysUnread === 0;
+  return isEmpty ? [{ text: `worker ${index} read none of its acknowledged writes back.`, fix: fixes.serve }] : [];
+}
+
+function unreadGaps({ keys_unread: unread, keys_checked: checked }: Totals): Doubt[] {
+  const text = `${plural(unread, "key")} could not be read back; the affected writes may be lost.`;
+  return unread === 0 ? [] : [{ text, fix: checked > 0 ? fixes.faster : fixes.serve }];
+}
+
+const hasObjective = ({ objectives }: MeasuredRun, name: string): boolean =>
+  objectives.some(({ metric }) => metric === name);
+
+/** An objective also requires a sample that is large enough. Without one, the evidence states the size of the sample. */
+function sampleDoubts(totals: Totals): Doubt[] {
+  const { acknowledged, shown_loss: shown = 0 } = totals;
+  const hidesLosses = Math.round(shown * acknowledged) > Math.ceil(acknowledged * lossToShow.share);
+  return hidesLosses ? [{ text: `${shownLossText(totals)}.`, fix: fixes.more }] : [];
+}
+
+function lossEvidence(run: MeasuredRun, totals: Totals): Evidence {
+  const isRequired = hasObjective(run, "lost_writes");
+  const unknown = isRequired ? sampleDoubts(totals) : [];
+  const revealing = countRevealingKeys(run, fewestRevealingKeys) ?? fewestRevealingKeys;
+  const which = revealing === 0 ? "every key" : `all but ${plural(revealing, "key")}`;
+  const overwritten = {
+    check: "nothing-judged",
+    text: `${which} written before the fault had been overwritten before being read, so lost writes could go undetected.`,
+    fix: fixes.moreKeys,
+  };
+  if (revealing === 0) return isRequired ? { unknown: [...unknown, overwritten] } : { notChecked: overwritten.text };
+  const warnings = isRequired && revealing < fewestRevealingKeys ? [overwritten] : [];
+  return { held: keptText(totals), unknown, warnings };
+}
+
+function convergenceEvidence(run: MeasuredRun, totals: Totals): Evidence {
+  if (totals.missing === undefined) return { notChecked: "writes were not read back from each member" };
+  const isRequired = hasObjective(run, "missing_writes");
+  const unknown = isRequired ? sampleDoubts(totals) : [];
+  const { silent, unexplained } = findSilentMembers(run, totals);
+  if (silent.length === 0) return { held: comparedText(totals), unknown };
+  const text = `${membersText(silent)} answered for few or no keys, so missing writes cannot be detected there.`;
+  if (isRequired) return { unknown: [...unknown, { text, fix: fixes.serve }] };
+  if (unexplained.length === 0) return { notChecked: text };
+  const stopped = `${membersText(unexplained)} answered during the load but not after it, and may have stopped serving.`;
+  return { unknown: [{ text: stopped, fix: fixes.serve }] };
+}
+
+function overruledWarnings({ workers }: MeasuredRun): Doubt[] {
+  const overruled = workers.reduce((sum, { result }) => sum + (result.durability?.overruled ?? 0), 0);
+  const text = `${overruled} acknowledged writes were discarded by the system's conflict resolution; they do not count as lost.`;
+  const fix = "See workloads/<system>/README.md for when that happens.";
+  return overruled === 0 ? [] : [{ check: "overruled-writes", text, fix }];
+}

@@ -6,6 +6,7 @@ export const linearizability: BuiltInChecker = {
   title: "Linearizability",
   check: { name: "history-unchecked", title: "Could the history of every key be checked for linearizability?" },
   appliesTo: ({ linearizable }) => linearizable === true,
+  properties: { linearizability: { title: "Reads and writes are linearizable" } },
   metrics: {
     linearizable: {
       kind: "ratio",

@@ -5,6 +5,11 @@ import { shortestProof } from "./shortest.ts";
 
 type Worker = Pick<WorkerData, "index" | "events">;
 
+interface KeyedOperations {
+  readonly writes: readonly string[];
+  readonly reads: readonly string[];
+}
+
 /** An operation on a key, and its place in the event log. */
 export interface LoggedAccess extends Access {
   readonly row: number;
@@ -55,11 +60,11 @@ const mostProofs = 5;
  * Checks for every key that its history is linearizable. Keys are checked for each worker by itself: only then are all times
  * of a key by one clock, and systems that ask for this check give every worker keys of its own.
  *
- * @param writes Names of the operations that change state.
+ * @param operations Names of the operations that change state, and of those that must return the latest value.
  */
 export function checkHistories(
   workers: readonly Worker[],
-  writes: readonly string[],
+  operations: KeyedOperations,
   limits = { forKey: stepsForKey, forRun: stepsForRun },
 ): Histories {
   const total = { keys: 0, accesses: 0, compared: 0, violated: 0, unchecked: 0 };
@@ -67,10 +72,9 @@ export function checkHistories(
   const violated: { worker: Worker; history: History }[] = [];
   let left = limits.forRun;
   for (const worker of workers) {
-    const problem = whyUnknown(worker, writes);
-    if (problem !== undefined) {
-      reasons.add(`worker ${worker.index}: ${problem}`);
-    }
+    const problem = whyUnknown(worker, operations.writes);
+    const gap = problem ?? whyReadsUnknown(worker, operations.reads);
+    if (gap !== undefined) reasons.add(`worker ${worker.index}: ${gap}`);
     for (const history of historiesOf(worker)) {
       const { accesses, initial } = history;
       if (accesses.every(({ kind }) => kind === "write")) continue; // any order explains it
@@ -115,6 +119,16 @@ function whyUnknown({ events }: Worker, writes: readonly string[]): string | und
     unknown += isWrite && accesses.key[row] === -1 ? 1 : 0;
   }
   return unknown === 0 ? undefined : `the key and value of ${unknown} of its writes are unknown`;
+}
+
+/** A read without its key and value may have been stale. The other reads can still be checked. */
+function whyReadsUnknown({ events }: Worker, reads: readonly string[]): string | undefined {
+  let unknown = 0;
+  for (let row = 0; row < events.rows; row += 1) {
+    if (events.accesses?.key[row] !== -1 || events.outcomes[events.outcome[row] ?? -1] !== "ok") continue;
+    if (reads.includes(events.operations[events.operation[row] ?? -1] ?? "")) unknown += 1;
+  }
+  return unknown === 0 ? undefined : `the key and value of ${unknown} of its answered reads are unknown`;
 }
 
 /** The history of each key; one is made at a time, so that memory does not grow with their number. */

@@ -1,8 +1,8 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatCount, plural } from "../../analysis/report/format.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { BuiltInJudgement, Doubt } from "../checker.ts";
-import { checkHistories } from "./histories.ts";
+import type { BuiltInJudgement } from "../checker.ts";
+import { checkHistories, type Histories } from "./histories.ts";
 import { historySummary, linearizableShare, operationText, proofText, whyUnchecked } from "./proof.ts";
 import { historySection } from "./section.ts";
 
@@ -12,28 +12,17 @@ export const fixes = {
   moreWrites: "Give the operations that write more weight (workload.operations), or measure longer.",
 } as const;
 
-/** Checks the history of every key. Keys that could not be checked invalidate a run only if an objective asks for linearizability. */
+const property = "linearizability";
+const noReadText = "no read was answered for a key that had a value";
+
+/** Checks the history of every key. */
 export function judge(run: MeasuredRun): BuiltInJudgement {
-  const { writes } = systemOf(run.experiment.network);
-  const histories = checkHistories(run.workers, writes);
+  const { writes, judged } = systemOf(run.experiment.network);
+  const histories = checkHistories(run.workers, { writes, reads: judged?.linearizable ?? [] });
   const history = historySummary(histories, run);
   const share = linearizableShare(histories);
-  const isJudged = run.objectives.some(({ metric }) => metric === "linearizable");
-  const whyEmpty = histories.compared === 0 ? "no read was answered for a key that had a value" : undefined;
-  const doubts: Doubt[] = [];
-  if (histories.unchecked > 0 || histories.reasons.length > 0) {
-    doubts.push({
-      text: `linearizability could not be fully checked: ${whyUnchecked(histories)}.`,
-      fix: fixes.moreKeys,
-    });
-  }
-  if (isJudged && whyEmpty !== undefined && writes.every((name) => (run.totals.get(name)?.offered ?? 0) === 0)) {
-    doubts.push({
-      check: "nothing-judged",
-      text: `the objective on linearizable judged nothing: ${whyEmpty}.`,
-      fix: fixes.moreWrites,
-    });
-  }
+  const whyEmpty = histories.compared === 0 ? noReadText : undefined;
+  const cause = `reads of ${formatCount(histories.violated)} of ${plural(histories.keys, "key")} were not linearizable`;
   const { proof } = history;
   const evidence = proof && {
     text: proofText(proof),
@@ -48,11 +37,49 @@ export function judge(run: MeasuredRun): BuiltInJudgement {
   return {
     metrics: share === undefined ? {} : { linearizable: share },
     violations:
-      histories.violated === 0 ? [] : [{ kind: "old-values", text: "the reads are not linearizable", ...evidence }],
-    ...(isJudged ? { unknown: doubts } : { warnings: doubts }),
-    coverage: `${plural(histories.accesses, "operation")} on ${formatCount(histories.keys)} keys were checked.`,
+      histories.violated === 0
+        ? []
+        : [{ kind: "old-values", text: "the reads are not linearizable", cause, ...evidence }],
+    ...assessHistories(run, histories),
+    coverage: `${checkedText(histories)}.`,
     explain: () => (share === undefined ? whyUnchecked(histories) : whyEmpty),
     amend: (summary) => ({ ...summary, history }),
     section: () => historySection(history),
   };
+}
+
+const checkedText = ({ accesses, keys }: Histories): string =>
+  `${plural(accesses, "operation")} on ${plural(keys, "key")} ${accesses === 1 ? "was" : "were"} checked`;
+
+/** Decides what the histories show. The property holds only if every key was checked and some read could have been stale. */
+function assessHistories(
+  run: MeasuredRun,
+  histories: Histories,
+): Pick<BuiltInJudgement, "held" | "notChecked" | "notApplicable" | "unknown"> {
+  const { writes, judged } = systemOf(run.experiment.network);
+  const isRequired = run.objectives.some(({ metric }) => metric === "linearizable");
+  const sendsReads = judged?.linearizable?.some((name) => name in run.spec.operations) ?? true;
+  if (!sendsReads && !isRequired && histories.keys === 0) return { notApplicable: [property] };
+  if (histories.reasons.length > 0) {
+    const whyNot = isRequired ? undefined : whyNeverCheckable(run);
+    if (whyNot !== undefined) return { notChecked: { [property]: whyNot } };
+    const text = `linearizability could not be fully checked: ${whyUnchecked(histories)}.`;
+    return { unknown: [{ property, text, fix: fixes.moreKeys }] };
+  }
+  if (histories.compared > 0) return { held: { [property]: checkedText(histories) } };
+  if (isRequired && writes.every((name) => (run.totals.get(name)?.offered ?? 0) === 0)) {
+    const text = `the objective on linearizable judged nothing: ${noReadText}.`;
+    return { unknown: [{ property, check: "nothing-judged", text, fix: fixes.moreWrites }] };
+  }
+  return { notChecked: { [property]: noReadText } };
+}
+
+/** Explains why no run of this experiment, or of the version that recorded it, has complete histories. */
+function whyNeverCheckable({ experiment, spec, workers }: MeasuredRun): string | undefined {
+  if (workers.every(({ events }) => events.accesses === null)) return "the event logs of this version have no keys";
+  const { writes, judged } = systemOf(experiment.network);
+  const keyless = judged?.lost_transactions?.find(
+    (name) => name in spec.operations && writes.includes(name) && !judged.lost_writes?.includes(name),
+  );
+  return keyless && `the operation ${keyless} changes the state without naming a key`;
 }

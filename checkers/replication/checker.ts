@@ -13,6 +13,8 @@ export const replication: BuiltInChecker<FollowedWrites | null> = {
   name: "replication",
   title: "Replication",
   check: { name: "replication", title: "Was every acknowledged write tracked to every member?" },
+  // Only objectives say how much replication is enough, so the checker has no property.
+  properties: {},
   metrics: {
     persisted_ratio: {
       kind: "ratio",

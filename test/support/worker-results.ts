@@ -100,7 +100,7 @@ function operationOf(own: readonly SimulatedOperation[]): OperationResult {
     latency: encoded(measured.map(latency)),
     successLatency: encoded(good.map(latency)),
     serviceTime: encoded(measured.map((operation) => us(operation.completedMs) - us(operation.sentMs))),
-    intervals: Array.from({ length: Math.ceil(lastMs / 1000) }, (_, second) => {
+    intervals: Array.from({ length: own.length === 0 ? 0 : Math.floor(lastMs / 1000) + 1 }, (_, second) => {
       const within = (ms: number): boolean => Math.floor(ms / 1000) === second;
       const done = own.filter((operation) => within(operation.completedMs));
       return {

@@ -65,7 +65,7 @@ test("a pattern that reaches its time limit has no count, and makes the run inva
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, "logs.jsonl"), `${JSON.stringify(line)}\n`);
   const logged = await matchingLines(folder, [log], { batchMs: 20, totalMs: 20 });
-  const { reasons } = judgeValidity(data, whole && { ...whole, logged });
+  const { reasons } = judgeValidity(data, whole && { ...whole, logged }, []);
   expect(reasons).toMatchObject([{ check: "log-lines", text: expect.stringContaining("time limit") }]);
 });
 

@@ -4,7 +4,7 @@ import { renderReport } from "../../../analysis/report/page.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import { shownLoss } from "../../../checkers/durability/totals.ts";
 import type { WorkerResult } from "../../../schema/results.ts";
-import { analysed, failedChecks } from "./run.ts";
+import { analysed } from "./run.ts";
 import { durability } from "./validity-cases/changes.ts";
 
 const kind = (acknowledged: number, readBack: number) => ({ acknowledged, readBack });
@@ -67,16 +67,6 @@ describe("writes that only some members have", () => {
       expect(text).toMatch(/w0-3.*0-b\.now.*0-a\.old, left by an earlier run.*member 1/s);
     }
   });
-
-  test("cannot be judged where a member does not tell", async () => {
-    const silent = durability({
-      members: [0, 1, 2].map((ordinal) => ({ ordinal, keys: ordinal === 2 ? 0 : 100, lacks: 0 })),
-    });
-    const judged = async (metric: string) =>
-      failedChecks(await analysed({ objectives: [{ metric, max: 0 }], editWorker: silent }));
-    expect(await judged("missing_writes")).toEqual(["durability-unread"]);
-    expect(await judged("lost_writes")).toEqual([]);
-  });
 });
 
 test("lost writes fail a run that has no objective on them", async () => {
@@ -95,17 +85,4 @@ test("runs of older versions, which do not say what was sampled, are judged as t
   expect(summary.verdict).toBe("pass");
   expect(summary.durability).not.toHaveProperty("shown_loss");
   expect(summary.metrics).not.toHaveProperty("missing_writes");
-});
-
-test("a member that answered during the load and tells nothing after it is warned about", async () => {
-  const members = (last: number) =>
-    [0, 1, 2].map((ordinal) => ({ ordinal, keys: ordinal === 2 ? last : 100, lacks: 0 }));
-  const warned = async (last: number) => {
-    const objectives = [{ metric: "lost_writes", max: 0 }];
-    const { summary } = await analysed({ objectives, editWorker: durability({ missing: 0, members: members(last) }) });
-    expect(summary.verdict).toBe("pass");
-    return summary.warnings.flatMap(({ check, text }) => (check === "durability-unread" ? text : []));
-  };
-  expect(await warned(0)).toEqual([expect.stringMatching(/^member 2 answered during the load but not after it/i)]);
-  expect(await warned(100)).toEqual([]);
 });

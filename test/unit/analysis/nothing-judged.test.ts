@@ -82,7 +82,9 @@ async function verdictOf(run: Run) {
   const isOfFaults = metric === "failover" || metric === "gap";
   const measured = Object.fromEntries(Object.keys(system.metrics).map((own) => [own, { value: 0 }]));
   const editWorker = (worker: WorkerResult): WorkerResult => {
-    const acknowledged = readBack[name].reduce((sum, one) => sum + (worker.operations[one]?.succeeded ?? 0), 0);
+    const acknowledged = readBack[name]
+      .flatMap((one) => worker.operations[one]?.intervals ?? [])
+      .reduce((sum, { completed, failed }) => sum + completed - failed, 0);
     const durability = { acknowledged, keysChecked: acknowledged, keysUnread: 0, lost: 0, examples: [] };
     return { ...worker, durability, ...(isMeasured ? { own: measured } : {}) };
   };
@@ -113,7 +115,9 @@ async function verdictOf(run: Run) {
     editOperations: (all) =>
       all.flatMap((one) => {
         const fate = fates[one.operation];
-        return fate === "never drawn" ? [] : fate === "refused" ? { ...one, outcome: "refused" } : one;
+        const hasKey = one.operation === "get" || readBack[name].includes(one.operation);
+        const logged = hasKey ? one : { ...one, access: null };
+        return fate === "never drawn" ? [] : fate === "refused" ? { ...logged, outcome: "refused" } : logged;
       }),
     editExperiment: (experiment) => written({ ...experiment, observe: { replication: {} } }),
     editWorker,

@@ -61,3 +61,9 @@ export const failedChecks = ({ summary }: Analysis): string[] => [
 export const remarkedChecks = ({ summary }: Analysis): string[] => [
   ...new Set(summary.warnings.map((warning) => warning.check)),
 ];
+
+/** Returns the verdict and the state of each property, by name. */
+export const statesOf = ({ summary }: Analysis): Record<string, string> => ({
+  verdict: summary.verdict,
+  ...Object.fromEntries((summary.properties ?? []).map(({ name, state }) => [name, state])),
+});

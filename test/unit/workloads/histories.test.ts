@@ -62,7 +62,10 @@ async function historiesWith(behaviour: Behaviour, keys: number): Promise<Histor
   await connector.close();
   const file = join(folder, "events.parquet");
   await log.write(file);
-  return checkHistories([{ index: 0, events: await readEvents(file, 0) }], systems.kv.writes);
+  return checkHistories([{ index: 0, events: await readEvents(file, 0) }], {
+    writes: systems.kv.writes,
+    reads: ["get"],
+  });
 }
 
 test.each<[Behaviour, number]>([

@@ -4,7 +4,7 @@ import { renderSummary } from "../../../../analysis/report/terminal.ts";
 import { checkHistories } from "../../../../checkers/linearizability/histories.ts";
 import type { SimulatedOperation } from "../../../support/operation-results.ts";
 import { type RunOptions, withoutAccesses } from "../../../support/results.ts";
-import { analysed, failedChecks, remarkedChecks } from "../run.ts";
+import { analysed, failedChecks, statesOf } from "../run.ts";
 
 type Access = NonNullable<SimulatedOperation["access"]>;
 
@@ -109,9 +109,11 @@ describe("what was not checked is never counted as good", () => {
     expect(failedChecks(analysis)).toEqual(["history-unchecked"]);
     expect(analysis.summary.metrics.linearizable).toBeUndefined();
     expect(analysis.summary.objectives[0]?.reason).toContain("older version");
-    const unjudged = await analysed({}, (folder) => withoutAccesses(folder));
+    const unjudged = await analysed({ workers: 1 }, (folder) => withoutAccesses(folder));
     expect(unjudged.summary.verdict).toBe("pass");
-    expect(remarkedChecks(unjudged)).toContain("history-unchecked");
+    expect(unjudged.summary.properties).toContainEqual(
+      expect.objectContaining({ name: "linearizability", state: "not-checked" }),
+    );
   });
 
   test("where nobody knows what was written", async () => {
@@ -125,9 +127,76 @@ describe("what was not checked is never counted as good", () => {
 
   test("where the search took too long", async () => {
     const { whole } = await run(undefined);
-    const found = checkHistories(whole?.workers ?? [], ["put"], { forKey: 1, forRun: 1e6 });
+    const found = checkHistories(whole?.workers ?? [], { writes: ["put"], reads: ["get"] }, { forKey: 1, forRun: 1e6 });
     expect(found).toMatchObject({ violated: 0, reasons: [expect.stringContaining("too many concurrent operations")] });
     expect(found.unchecked).toBeGreaterThan(100);
+  });
+});
+
+describe("removing observations from a run with a stale read", () => {
+  type Edit = NonNullable<RunOptions["editOperations"]>;
+  const isOfKey = ({ access }: SimulatedOperation) => access?.key === "w0-7";
+  const staleInWarmup: Edit = (operations) => {
+    const swapped = (all: SimulatedOperation[]) =>
+      all.map((one) => ({ ...one, phase: one.phase === "warmup" ? ("measure" as const) : ("warmup" as const) }));
+    return swapped(stale(swapped(operations)));
+  };
+  const without =
+    (isRemoved: (one: SimulatedOperation) => boolean): Edit =>
+    (operations) =>
+      operations.filter((one) => !isRemoved(one));
+  const withoutKeys =
+    (isRemoved: (one: SimulatedOperation) => boolean): Edit =>
+    (operations) =>
+      operations.map((one) => (isRemoved(one) ? { ...one, access: null } : one));
+
+  describe.each([
+    ["measure phase", stale],
+    ["warm-up", staleInWarmup],
+  ])("in the %s", (_, editOperations) => {
+    const judged = (editEvents: Edit) => run(editOperations, { objectives: [], editEvents });
+
+    test("the complete run fails with a cause", async () => {
+      const analysis = await judged((operations) => operations);
+      expect(statesOf(analysis)).toMatchObject({ verdict: "fail", linearizability: "violated" });
+      const [violation] = analysis.summary.checkers?.flatMap(({ violations }) => violations) ?? [];
+      expect(violation?.cause).toMatch(/^reads of 1 of \d+ keys were not linearizable$/);
+    });
+
+    test.each([
+      ["the reads of the key", without((one) => isOfKey(one) && one.operation === "get")],
+      ["a member", without(({ endpoint }) => endpoint === 0)],
+      ["a time span", without(({ intendedMs }) => intendedMs < 3_000)],
+      ["everything", without(() => true)],
+    ])("without the events of %s, the counters make the run invalid", async (_, editEvents) => {
+      const analysis = await judged(editEvents);
+      expect(analysis.summary.verdict).toBe("invalid");
+      expect(failedChecks(analysis)).toContain("events-disagree");
+    });
+
+    test.each([
+      ["the reads of the key", withoutKeys((one) => isOfKey(one) && one.operation === "get")],
+      ["the writes of the key", withoutKeys((one) => isOfKey(one) && one.operation === "put")],
+      ["a member", withoutKeys(({ endpoint }) => endpoint === 0)],
+      ["everything", withoutKeys(() => true)],
+    ])("without the keys and values of %s, the property is unknown", async (_, editEvents) => {
+      expect(statesOf(await judged(editEvents))).toMatchObject({ verdict: "invalid", linearizability: "unknown" });
+    });
+  });
+});
+
+describe("runs that cannot show linearizability", () => {
+  test("a workload without reads omits the property", async () => {
+    const states = statesOf(await run(undefined, { operations: { put: 1 } }));
+    expect(states).toEqual({ verdict: "pass", durability: "held", convergence: "held" });
+  });
+
+  test("it is not checked if no read found a value", async () => {
+    const empty = (operations: SimulatedOperation[]) =>
+      operations.map((one) =>
+        one.operation === "get" && one.access ? { ...one, access: { ...one.access, value: null } } : one,
+      );
+    expect(statesOf(await run(empty))).toMatchObject({ verdict: "pass", linearizability: "not-checked" });
   });
 });
 

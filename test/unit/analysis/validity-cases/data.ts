@@ -150,8 +150,8 @@ export const dataCases: Cases = {
         "nobody knows what a write wrote",
         { editOperations: withoutAccess, objectives: [{ metric: "linearizable", min: 1 }] },
       ],
+      ["the same without an objective", { editOperations: withoutAccess }],
     ],
-    warns: [["the same, which nobody judges", { editOperations: withoutAccess }]],
     passes: [["every key was checked", { objectives: [{ metric: "linearizable", min: 1 }] }]],
   },
   "durability-unread": {
@@ -162,11 +162,17 @@ export const dataCases: Cases = {
       ["all deletes could be lost unseen", { editWorker: durability({ acknowledgedDeletes: 40 }) }],
       ["one worker did not look", { editWorker: firstWorker((worker) => ({ ...worker, durability: null })) }],
       ["no worker looked", { editWorker: (worker) => ({ ...worker, durability: null }) }],
+      ["a key could not be read, without an objective", { editWorker: durability({ keysUnread: 1 }), objectives: [] }],
+      [
+        "no worker read back, without an objective",
+        { editWorker: (worker) => ({ ...worker, durability: null }), objectives: [] },
+      ],
+      ["the event log has more acknowledged writes", { editWorker: durability({ acknowledged: 3 }) }],
     ],
     warns: [
       [
-        "a key could not be read, which nobody judges",
-        { editWorker: durability({ keysUnread: 1 }), objectives: [{ metric: "success_ratio", min: 0.5 }] },
+        "a key could not be read in a run that misses another objective",
+        { editWorker: durability({ keysUnread: 1 }), objectives: [{ metric: "success_ratio", max: 0.5 }] },
       ],
     ],
     passes: [
@@ -177,19 +183,9 @@ export const dataCases: Cases = {
           objectives: [{ metric: "success_ratio", min: 0.5 }],
         },
       ],
-      [
-        "a few writes, all of them read back",
-        { editWorker: durability({ acknowledged: 3, keysChecked: 3, sample: { writes: 3, deletes: 0 } }) },
-      ],
-      ["nothing was written", { editWorker: durability({ acknowledged: 0, keysChecked: 0 }) }],
+      ["a few writes, all of them read back", { operations: { put: 1, get: 200 } }],
+      ["nothing was written", { operations: { get: 1 }, objectives: [] }],
       ["lost writes are a result, not a doubt", { editWorker: durability({ lost: 3 }) }],
-      [
-        "no worker looks, nobody asks",
-        {
-          editWorker: (worker) => ({ ...worker, durability: null }),
-          objectives: [{ metric: "success_ratio", min: 0.5 }],
-        },
-      ],
     ],
   },
   "failover-unclear": {

@@ -1,0 +1,55 @@
+import type { MeasuredRun } from "../../analysis/measured-run.ts";
+import { eachOperation } from "../../analysis/results/events.ts";
+import { faultTraits } from "../../schema/faults.ts";
+import { endOfFault } from "../../schema/run.ts";
+import type { Summary } from "../../schema/summary.ts";
+import { honestMembers } from "../../schema/validators.ts";
+
+/** A member may need this long after a fault until it serves reads again. The read-back does not wait for it. */
+const recoveryMs = 15_000;
+
+interface SilentMembers {
+  /** The members that answered for less than half of the keys that they were asked for. */
+  readonly silent: readonly number[];
+  /** The members that served the load and then returned no key, although the experiment gives no reason for that. */
+  readonly unexplained: readonly number[];
+}
+
+/** Finds the members whose data the read-back could not compare. */
+export function findSilentMembers(run: MeasuredRun, totals: NonNullable<Summary["durability"]>): SilentMembers {
+  const all = honestMembers(run.spec.endpoints).map(({ ordinal }) => ordinal);
+  const ordinals = all.filter((ordinal) => ordinal < finalSize(run));
+  const answers = new Map(totals.members?.map(({ ordinal, keys }) => [ordinal, keys]));
+  const asked = (totals.keys_checked * (totals.members_per_key ?? all.length)) / all.length;
+  const silent = ordinals.filter((ordinal) => (answers.get(ordinal) ?? 0) < asked / 2);
+  const onlyLeaderAnswers = hasLeader(run) && ordinals.length - silent.length <= 1;
+  if (silent.length === 0 || onlyLeaderAnswers) return { silent, unexplained: [] };
+  const served = new Set<number>();
+  eachOperation(run.workers, ({ ok, endpoint }) => {
+    if (ok) served.add(endpoint);
+  });
+  const unexplained = silent.filter(
+    (ordinal) => !answers.get(ordinal) && served.has(ordinal) && !mayBeDown(run, ordinal),
+  );
+  return { silent, unexplained };
+}
+
+/** Returns the number of members after the last action that changed it. Members with higher ordinals were removed. */
+const finalSize = ({ conductor }: MeasuredRun): number =>
+  conductor.faults
+    .filter(({ kind }) => faultTraits[kind].changes === "membership")
+    .sort((one, other) => one.plannedAtMs - other.plannedAtMs)
+    .at(-1)?.replicas ?? Number.POSITIVE_INFINITY;
+
+/** True if the experiment describes a leader. Other members may then decline requests. */
+const hasLeader = ({ experiment: { network } }: MeasuredRun): boolean =>
+  "role" in network && network.role !== undefined;
+
+/** True if a fault that may have affected the member did not end well before the read-back. */
+function mayBeDown({ conductor, spec, measureFromMs }: MeasuredRun, ordinal: number): boolean {
+  const readBackAtMs = measureFromMs + spec.phases.measureMs + spec.phases.cooldownMs;
+  return conductor.faults.some((fault) => {
+    const isAffected = fault.members.length === 0 || fault.members.some((member) => member.ordinal === ordinal);
+    return isAffected && (endOfFault(fault) ?? readBackAtMs) > readBackAtMs - recoveryMs;
+  });
+}
