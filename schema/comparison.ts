@@ -22,6 +22,8 @@ export const runRecordSchema = z.strictObject({
   operations: z.record(z.string(), z.int().min(0)),
   /** Operations of which most failed though no objective asks for that; absent in older records. */
   failing: z.array(z.string()).optional(),
+  /** The properties that failed the run with a violation that no metric counts; absent if there are none. */
+  violated: z.array(z.string()).optional(),
   /** The better way of metrics that only the objectives of this run have, on expressions and log lines; absent without any. */
   expressions: z.record(z.string(), z.enum(["lower", "higher"])).optional(),
   /** Conditions that must be equal for a comparison to mean anything, by path, as JSON text. */

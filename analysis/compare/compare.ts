@@ -64,7 +64,7 @@ export function compareRuns(baseline: Side, candidate: Side, options: CompareOpt
     tests,
     more_runs: outcome === "inconclusive" ? mostOf(metrics) : null,
     warnings: [
-      ...failing.map(failingReason),
+      ...failing.flatMap(failingReasons),
       ...differenceReasons(runs, "conditions", "This difference was allowed, but it may explain the findings."),
       ...differenceReasons(
         runs,
@@ -81,16 +81,26 @@ export function compareRuns(baseline: Side, candidate: Side, options: CompareOpt
 /** Name of the check that fails when most of an operation failed. */
 export const failingCheck = "operations-failed";
 
-/** The check that speaks against a run, if any. */
-export const failingChecks = ({ failing = [] }: RunRecord): string[] => (failing.length > 0 ? [failingCheck] : []);
+/** Name of the check that fails when a run has a violation that no metric counts. */
+export const violationCheck = "property-violated";
+
+/** Returns the checks that make a candidate a regression and a baseline unusable, whatever its metrics are. */
+export const failingChecks = (run: RunRecord): string[] => failingReasons(run).map(({ check }) => check);
 
 const failingRuns = ({ runs }: Side): RunRecord[] => runs.filter((run) => failingChecks(run).length > 0);
 
-const failingReason = ({ run, failing = [] }: RunRecord): Reason => ({
-  check: failingCheck,
-  text: `In ${run} most of ${failing.join(" and ")} failed, and no objective allows that.`,
-  fix: "Its report lists the errors.",
-});
+function failingReasons({ run, failing = [], violated = [] }: RunRecord): Reason[] {
+  const reasons: Reason[] = [];
+  if (failing.length > 0) {
+    const text = `In ${run} most of ${failing.join(" and ")} failed, and no objective allows that.`;
+    reasons.push({ check: failingCheck, text, fix: "Its report lists the errors." });
+  }
+  if (violated.length > 0) {
+    const text = `Run ${run} violated ${violated.join(" and ")}.`;
+    reasons.push({ check: violationCheck, text, fix: "Its report shows the evidence." });
+  }
+  return reasons;
+}
 
 /** The result when runs are invalid: it names them, and nothing else. */
 export const invalidComparison = (

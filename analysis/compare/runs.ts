@@ -38,6 +38,7 @@ export function recordOf({ data, whole, summary: judged, anew: summary }: Analys
       ...Object.assign({}, ...(whole?.checked ?? []).map(({ judgement }) => judgement.samples)),
     },
     failing: failingOperations(Object.keys(summary.operations), whole?.objectives ?? [], summary.metrics),
+    ...(judged.verdict === "fail" && violatedWithoutMetric(whole)),
     ...expressionsOf(whole),
     conditions: {
       ...(data.experiment === null ? {} : experimentConditions(data.experiment)),
@@ -55,6 +56,14 @@ export function recordOf({ data, whole, summary: judged, anew: summary }: Analys
     latency: new Map(totals.map(([name, { successLatency }]) => [name, successLatency])),
     workers: whole === null ? [] : whole.workers.map(({ result }) => result),
   };
+}
+
+/** A comparison of metrics would not detect these violations. */
+function violatedWithoutMetric(whole: WholeRun | null): Pick<RunRecord, "violated"> {
+  const properties = (whole?.checked ?? [])
+    .flatMap(({ violations }) => violations)
+    .flatMap(({ isAllowed, rule, property }) => (isAllowed || rule.metric !== undefined ? [] : property));
+  return properties.length === 0 ? {} : { violated: [...new Set(properties)] };
 }
 
 /** Objectives say which way is better where nobody else knows. */

@@ -4,7 +4,7 @@ import { nameSome } from "../../schema/errors.ts";
 import { formatMetric, formatRatio, plural } from "../report/format.ts";
 import { table as markdownTable } from "../report/markdown.ts";
 import { clean, type RenderOptions, table, wrapText } from "../report/terminal.ts";
-import { failingCheck } from "./compare.ts";
+import { failingCheck, violationCheck } from "./compare.ts";
 
 export const words: Readonly<Record<Finding, string>> = {
   worse: "worse",
@@ -110,6 +110,7 @@ export function headline(comparison: Comparison): string {
     comparison.metrics.filter((metric) => metric.finding === finding).map(({ metric }) => metric);
   switch (comparison.outcome) {
     case "regression":
+      if (comparison.warnings.some(({ check }) => check === violationCheck)) return "the candidate violated a property";
       return comparison.warnings.some(({ check }) => check === failingCheck)
         ? "most operations failed, and no objective allows that"
         : `${nameSome(named("worse"))} worse than the baseline`;

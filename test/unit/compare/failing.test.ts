@@ -1,11 +1,12 @@
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { compareRuns } from "../../../analysis/compare/compare.ts";
-import { readRunRecord } from "../../../analysis/compare/runs.ts";
+import { readRunRecord, recordOf as recordOfRun } from "../../../analysis/compare/runs.ts";
 import { renderComparison } from "../../../analysis/compare/text.ts";
+import { addChecker } from "../../../checkers/index.ts";
 import type { RunRecord } from "../../../schema/comparison.ts";
 import { makeRunFolder, type RunOptions } from "../../support/results.ts";
-import { temporaryFolder } from "../analysis/run.ts";
+import { analysed, temporaryFolder } from "../analysis/run.ts";
 import { noisy, runRecord } from "./support.ts";
 
 /** Runs in which so many of the puts succeed, and the rest is refused at once. */
@@ -66,6 +67,25 @@ describe("comparing runs in which most operations fail", () => {
     expect(comparison).toMatchObject({ outcome: "invalid", metrics: [] });
     expect(comparison.left_out[0]).toMatchObject({ run: "a0", side: "baseline", checks: ["operations-failed"] });
   });
+});
+
+test("a violation that no metric counts is a regression, and makes a baseline unusable", () => {
+  const violating = (prefix: string) => runs(prefix, 1).map((run) => ({ ...run, violated: ["recovery"] }));
+  const comparison = compareRuns({ runs: runs("a", 1) }, { runs: violating("b") });
+  expect(renderComparison(comparison, { color: false, width: 200 })).toMatch(
+    /REGRESSION {2}the candidate violated a property.*Run b0 violated recovery\./s,
+  );
+  const reversed = compareRuns({ runs: violating("a") }, { runs: runs("b", 1) });
+  expect(reversed.left_out[0]).toMatchObject({ side: "baseline", checks: ["property-violated"] });
+});
+
+test("the record of a run names the violated properties that no metric counts", async () => {
+  const judgement = { metrics: {}, coverage: "", violations: [{ kind: "halt", text: "it halted" }] };
+  const violations = { halt: { description: "The chain halted." } };
+  onTestFinished(addChecker({ name: "progress", title: "Progress", metrics: {}, violations, judge: () => judgement }));
+  const analysis = await analysed({ editSpec: (spec) => ({ ...spec, checkers: ["progress"] }) });
+  expect(recordOfRun(analysis).record.violated).toEqual(["progress"]);
+  expect(recordOfRun(await analysed()).record).not.toHaveProperty("violated");
 });
 
 describe("the record of a run with failed operations", () => {
