@@ -52,12 +52,15 @@ ${served === undefined ? nothing : html`<nav class="pages" aria-label="Pages"><u
 <main id="content" tabindex="-1">
 ${page.header}
 ${served === undefined ? html`<nav aria-label="Contents"><ul>${page.sections.map(({ id, title }) => html`<li><a href="#${id}">${title}</a></li>`)}</ul></nav>` : nothing}
-${page.sections.map(({ id, title, content }) => html`<section id="${id}" aria-labelledby="${id}-heading"><h2 id="${id}-heading">${title}</h2>\n${content}</section>\n`)}
+${page.sections.map(renderSection)}
 </main>
 </body>
 </html>
 `.text;
 }
+
+export const renderSection = ({ id, title, content }: Section): Html =>
+  html`<section id="${id}" aria-labelledby="${id}-heading"><h2 id="${id}-heading">${title}</h2>\n${content}</section>\n`;
 
 const pageLink = ([name, address]: Served["pages"][number]): Html =>
   address === null

@@ -38,6 +38,13 @@ export function faultText(
 export const heightText = ({ height }: Pick<FaultEvidence, "height">): string =>
   height?.seen == null ? "" : ` at height ${height.seen}`;
 
+/** True if a leader was seen before the fault and a different one after it. */
+export const hasNewLeader = ({
+  leaderBefore,
+  leaderAfter,
+}: Pick<FaultEvidence, "leaderBefore" | "leaderAfter">): boolean =>
+  leaderBefore !== null && leaderAfter !== null && leaderAfter !== leaderBefore;
+
 /** Describes the shape of a link that is not cut. */
 function shapeText(shape: LinkShape): string {
   const values = linkAspects.flatMap((aspect) => {

@@ -6,6 +6,7 @@ import { type CurvePoint, percentileCurve } from "../metrics/histogram.ts";
 import { byLevel, type OperationTotals, type TimePoint } from "../metrics/merge.ts";
 import { type Axis, type Band, type Chart, figure, type Mark, type Series, timeAxis } from "./chart.ts";
 import type { Caption, Key } from "./drawing.ts";
+import { hasNewLeader } from "./fault-text.ts";
 import { formatMs, formatRate, plural } from "./format.ts";
 import { type Html, html, nothing, table } from "./html.ts";
 
@@ -23,7 +24,15 @@ export interface Course {
 export interface Happened extends Pick<Summary, "members"> {
   readonly faults: readonly Pick<
     Summary["faults"][number],
-    "actedAtMs" | "failover_ms" | "leaderAfterAtMs" | "members" | "healedAtMs" | "links" | "linkGroups"
+    | "actedAtMs"
+    | "failover_ms"
+    | "leaderBefore"
+    | "leaderAfter"
+    | "leaderAfterAtMs"
+    | "members"
+    | "healedAtMs"
+    | "links"
+    | "linkGroups"
   >[];
 }
 
@@ -195,7 +204,7 @@ export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<
     if (fault.failover_ms !== null) {
       bands.push({ from: at(actedAtMs), to: at(actedAtMs + fault.failover_ms), color: "var(--failover)" });
     }
-    if (fault.leaderAfterAtMs !== null) {
+    if (fault.leaderAfterAtMs !== null && hasNewLeader(fault)) {
       marks.push({ at: at(fault.leaderAfterAtMs), color: "var(--ink)", dash: "dashed", width: 1 });
     }
     for (const backAtMs of [...returnTimes(fault.members), fault.healedAtMs ?? null]) {

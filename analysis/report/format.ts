@@ -43,6 +43,8 @@ export function formatRange(low: string, high: string): string {
 /** A text that begins with a capital letter. */
 export const sentence = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
+export const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
+
 /** A whole number with commas between thousands. */
 export const formatCount = (value: number): string => rounded(value, 0);
 
@@ -124,7 +126,8 @@ export const failoverText = ({ failover, failover_ms }: Summary["faults"][number
 
 /** Writes that clients saw fail or wait, and for how long where that was not the failover: `12 failed, 3 late, until +17.5 s` */
 export function disturbedText({ failover, clients }: Summary["faults"][number]): string {
-  const { failed, delayed } = clients ?? failover;
+  const { state, failed, delayed } = clients ?? failover;
+  if (state === "unknown") return "unknown";
   const counts = `${formatCount(failed)} failed, ${formatCount(delayed)} late`;
   if (clients === undefined || clients.state === "none") return counts;
   return `${counts}, until ${clients.ms === null ? "the end" : `+${formatMs(clients.ms)}`}`;
@@ -138,7 +141,7 @@ export const gapText = ({ meanwhile }: Summary["faults"][number]): string =>
 export function recoveryText(state: Summary["faults"][number]["failover"]["state"], ms: number | null): string {
   switch (state) {
     case "none":
-      return "no outage";
+      return "undisturbed";
     case "recovered":
       return ms === null ? "unknown" : formatMs(ms);
     case "not-recovered":

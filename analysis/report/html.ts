@@ -17,7 +17,8 @@ export interface Result {
 
 type Content = Html | Result | string | number | readonly Content[];
 
-const signs: Readonly<Record<Result["state"], string>> = { good: "✓", bad: "✕", doubt: "!", open: "–" };
+/** Signs that distinguish results without color. */
+export const signs: Readonly<Record<Result["state"], string>> = { good: "✓", bad: "✕", doubt: "!", open: "–" };
 
 const entities: Readonly<Record<string, string>> = {
   "&": "&amp;",

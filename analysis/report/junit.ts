@@ -1,6 +1,9 @@
-import type { Summary } from "../../schema/summary.ts";
-import { formatBounds, formatMetric } from "./format.ts";
+import type { PropertyResult, Summary } from "../../schema/summary.ts";
+import { conclusion } from "./conclusion.ts";
+import { formatBounds, sentence } from "./format.ts";
 import { type Html, html, nothing } from "./html.ts";
+import { isBroken, measuredValue } from "./requirements.ts";
+import { table } from "./terminal.ts";
 
 /** A test case; `message` is its head where it did not pass. */
 interface Case {
@@ -11,16 +14,20 @@ interface Case {
 }
 
 /**
- * A summary as JUnit XML, as GitLab, Jenkins and GitHub actions read it: validity checks and objectives are suites of
- * test cases. In an invalid run the objectives are skipped, since they decide nothing, and the checks that failed are
- * the failures; a reason that no check of the list stands for is a case of its own.
+ * A summary as JUnit XML, as GitLab, Jenkins and GitHub actions read it: validity checks, objectives and properties are
+ * suites of test cases. In an invalid run, the objectives and the properties that held are skipped, since they decide nothing.
+ * A reason that belongs to no listed check is a case of its own.
  */
 export function renderJunit(summary: Summary): string {
   const { experiment, run, verdict, system, target, started, phases } = summary;
-  const suites = { validity: validityCases(summary), objectives: objectiveCases(summary) };
+  const suites = {
+    validity: validityCases(summary),
+    objectives: objectiveCases(summary),
+    ...(summary.properties && { properties: summary.properties.map((property) => propertyCase(property, summary)) }),
+  };
   const time = phases === null ? 0 : (phases.warmup_ms + phases.measure_ms) / 1000;
   const when = started === null ? nothing : html` timestamp="${started.slice(0, 19)}"`;
-  const properties = Object.entries({ run, verdict, system, target }).map(
+  const properties = Object.entries({ conclusion: sentence(conclusion(summary)), run, verdict, system, target }).map(
     ([name, value]) => html`<property name="${name}" value="${value}"/>\n`,
   );
   const parts = Object.entries(suites).map(([title, cases]) => {
@@ -68,13 +75,35 @@ function validityCases({ checks, reasons }: Summary): Case[] {
   ];
 }
 
+const doesNotCount = "The run is invalid, so this result does not count.";
+
 const objectiveCases = ({ objectives, valid }: Summary): Case[] =>
   objectives.map((objective) => {
-    const { metric, kind, value, met, reason = "missed" } = objective;
+    const { metric, met, reason = "not met" } = objective;
     const name = `${metric} ${formatBounds(objective)}`;
-    if (!valid) return { name, outcome: "skipped", text: "The run is invalid, so this result does not count." };
-    const measured = `measured ${value === null ? "no value" : formatMetric(kind, value)}`;
+    if (!valid) return { name, outcome: "skipped", text: doesNotCount };
+    const value = measuredValue(objective);
+    const measured = value === undefined ? `not measured: ${reason}` : `measured ${value}`;
     return met
       ? { name, outcome: "passed", text: measured }
       : { name, outcome: "failed", message: measured, text: reason };
   });
+
+/** A violation that an objective allows passes, as the run does. */
+function propertyCase(property: PropertyResult, summary: Summary): Case {
+  const { state, text } = property;
+  const name = `${property.name}: ${property.title}`;
+  if (state === "not-checked") return { name, outcome: "skipped", text: `not checked: ${text}` };
+  if (state === "unknown" || isBroken(property)) {
+    return { name, outcome: "failed", message: `${state}: ${text}`, text: `${text}${proofText(property, summary)}` };
+  }
+  if (!summary.valid) return { name, outcome: "skipped", text: doesNotCount };
+  return { name, outcome: "passed", text: `${state === "held" ? "held" : "violated within the objectives"}: ${text}` };
+}
+
+function proofText({ name }: PropertyResult, { checkers = [] }: Summary): string {
+  const { proof } =
+    checkers.flatMap(({ violations }) => violations).find(({ property, allowed }) => property === name && !allowed) ??
+    {};
+  return proof === undefined ? "" : `\n\n${proof.caption}\n${table(proof.heads, proof.rows, (_, text) => text)}`;
+}

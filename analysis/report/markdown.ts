@@ -1,25 +1,46 @@
-import type { Summary } from "../../schema/summary.ts";
+import type { Summary, TextTable } from "../../schema/summary.ts";
+import { failureAdvice, orderedReasons } from "./advice.ts";
 import { conclusion } from "./conclusion.ts";
+import { faultStories } from "./fault-story.ts";
 import { plural, sentence } from "./format.ts";
 import { figureText, headline, keyFigures, originOf } from "./opening.ts";
-import { checkerTables, faultsTable, objectivesTable, operationsTable, type SummaryTable } from "./tables.ts";
+import { firstViolation } from "./requirements.ts";
+import {
+  checkerText,
+  faultsTable,
+  operationsTable,
+  otherProofs,
+  requirementsTable,
+  type SummaryTable,
+} from "./tables.ts";
 
 const signs: Readonly<Record<Summary["verdict"], string>> = { pass: "✅", fail: "❌", invalid: "⚠️" };
 
 /**
- * A summary as GitHub-flavoured Markdown for a pull request: the verdict and why, what was judged, what was measured.
+ * A summary as GitHub-flavoured Markdown for a pull request: the conclusion, the requirements, the first evidence, then the details.
  * Nothing that comes from outside can open a tag, a link, a mention or a table cell.
  */
 export function renderMarkdown(summary: Summary): string {
   const sections = [
     `## ${signs[summary.verdict]} ${headline[summary.verdict].word}: ${inline(summary.experiment)}`,
     inline(sentence(conclusion(summary))),
-    list(summary.reasons),
+    summaryTable(requirementsTable(summary)),
+    proofTable(firstViolation(summary)?.violation.proof),
+    list(orderedReasons(summary)),
+    withCode(failureAdvice(summary)),
     keyFigures(summary)
       .map((one) => `**${inline(figureText(one))}** ${inline(one.name)}`)
       .join(" · "),
-    ...[objectivesTable, operationsTable, faultsTable].map((make) => summaryTable(make(summary))),
-    ...(summary.checkers ?? []).flatMap((checker) => checkerTables(checker)).map(summaryTable),
+    summaryTable(operationsTable(summary)),
+    faultStories(summary)
+      .map((story) => `- ${inline(story)}`)
+      .join("\n"),
+    summaryTable(faultsTable(summary)),
+    ...(summary.checkers ?? []).flatMap((checker) => [
+      inline(checkerText(checker, summary)),
+      ...otherProofs(checker, summary).map(proofTable),
+      ...checker.tables.map(summaryTable),
+    ]),
     checks(summary),
     `<sub>${inline(originOf(summary))}</sub>`,
   ];
@@ -44,6 +65,13 @@ export function code(text: string): string {
   return `\`${text.replace(/[\u0000-\u001f\u007f-\u009f`|]+/g, " ")}\``;
 }
 
+/** Escapes a text, and keeps the commands that it has in backticks as code. */
+const withCode = (text: string): string =>
+  text
+    .split("`")
+    .map((part, position) => (position % 2 === 0 ? inline(part) : code(part)))
+    .join("");
+
 const list = (reasons: Summary["reasons"]): string =>
   reasons.map(({ check, text, fix }) => `- ${code(check)} ${inline(text)} *${inline(fix)}*`).join("\n");
 
@@ -63,18 +91,21 @@ const summaryTable = ({ heads, rows }: SummaryTable): string =>
   rows.length === 0
     ? ""
     : table(
-        heads,
+        heads.map(inline),
         rows.map((row) =>
           row.map((cell) => (typeof cell === "string" ? inline(cell) : `${results[cell.state]} ${cell.text}`)),
         ),
       );
+
+const proofTable = (proof: TextTable | undefined): string =>
+  proof === undefined || proof.rows.length === 0 ? "" : `**${inline(proof.caption)}**\n\n${summaryTable(proof)}`;
 
 function checks({ checks: made, warnings }: Summary): string {
   const asked = made.filter(({ outcome }) => outcome !== "skipped");
   const passed = asked.filter(({ outcome }) => outcome === "passed").length;
   const head = `${passed} of ${plural(asked.length, "applicable validity check")} passed`;
   return [
-    `<details><summary>${head}${warnings.length === 0 ? "" : `, ${plural(warnings.length, "remark")}`}</summary>`,
+    `<details><summary>${head}${warnings.length === 0 ? "" : `, ${plural(warnings.length, "warning")}`}</summary>`,
     table(
       ["check", "outcome", "measured"],
       made.map(({ check, outcome, text }) => [code(check), outcome, inline(text)]),

@@ -39,11 +39,13 @@ export function keyFigures(
       .slice(0, mostOperations)
       .filter(([, { count }]) => count > 0)
       .map(([name]) => ({ name: `${name} p99`, value: metrics[`${name}.latency.p99`], format: formatMs })),
-    failover !== undefined && {
-      name: "longest failover",
-      value: failover,
-      format: formatMs,
-    },
+    // The metric is 0 if no write was disturbed, which is not a measured time.
+    failover !== undefined &&
+      failover > 0 && {
+        name: "longest failover",
+        value: failover,
+        format: formatMs,
+      },
     ...allCheckers()
       .flatMap((checker) => Object.entries(checker.metrics))
       .map(([metric, { kind, keyFigure }]) => {

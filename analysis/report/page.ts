@@ -1,5 +1,4 @@
 import { faultTraits } from "../../schema/faults.ts";
-import { isOnLinks } from "../../schema/link-set.ts";
 import type { TracesFile } from "../../schema/observed.ts";
 import type { CheckerResult, Reason, Summary } from "../../schema/summary.ts";
 import type { WholeRun } from "../measured-run.ts";
@@ -8,9 +7,11 @@ import { timeline } from "../metrics/merge.ts";
 import { placementOf } from "../metrics/placement.ts";
 import type { Optional } from "../results/optional.ts";
 import type { Analysis } from "../summary.ts";
+import { failureAdvice, orderedReasons } from "./advice.ts";
 import { conclusion } from "./conclusion.ts";
-import { document, type Section } from "./document.ts";
+import { document, renderSection, type Section } from "./document.ts";
 import { failureRows } from "./failures.ts";
+import { faultStories } from "./fault-story.ts";
 import { distributionFigure, endOf, type NamedOverlay, timeFigures } from "./figures.ts";
 import { formatCount, formatMs, formatRatio, plural, sentence } from "./format.ts";
 import { folded, type Html, html, nothing, type Result, table } from "./html.ts";
@@ -19,7 +20,8 @@ import { memberFigures, podTables, scopeFigures } from "./members.ts";
 import { figureText, headline, keyFigures, originOf } from "./opening.ts";
 import { ownSection } from "./own.ts";
 import { type Picture, pictureSection } from "./pictures.ts";
-import { checkerTables, faultsTable, objectivesTable, operationsTable, type SummaryTable } from "./tables.ts";
+import { firstViolation } from "./requirements.ts";
+import { faultsTable, operationsTable, requirementsTable, type SummaryTable } from "./tables.ts";
 import { versionFigure } from "./versions.ts";
 import { traceFigures } from "./waterfall.ts";
 
@@ -42,10 +44,10 @@ export function renderReport(
   const run = whole !== null && whole.totals.size > 0 ? whole : null;
   const grid = run === null ? null : memberGrid(run);
   const points = run === null ? [] : timeline(run.workers, run.spec.phases.warmupMs);
+  const violated = firstViolation(summary)?.checker;
+  const evidence = violated && (checkerSection(violated, summary, whole) ?? plainSection(violated, summary));
+  const others = (summary.checkers ?? []).filter((result) => result !== violated);
   const sections: (Section | null)[] = [
-    summary.objectives.length === 0
-      ? null
-      : { id: "objectives", title: "Objectives", content: shown(objectivesTable(summary)) },
     failures(summary),
     run && { id: "time", title: "Over time", content: timeFigures(run, summary, points, overlay) },
     run && {
@@ -63,14 +65,14 @@ export function renderReport(
     run && sampled(traces, run),
     run && linksSection(summary, run),
     faults(summary),
-    ...(summary.checkers ?? []).map((result) => checkerSection(result, summary, whole)),
+    ...others.map((result) => checkerSection(result, summary, whole)),
     pictureSection(pictures),
     validity(summary),
     circumstances(summary, data.experimentSource),
   ];
   return document({
     title: `${summary.experiment}: ${summary.verdict} (${summary.run})`,
-    header: opening(summary),
+    header: html`${opening(summary)}${evidence ? renderSection(evidence) : nothing}${figureRow(summary)}`,
     sections: sections.filter((section) => section !== null),
   });
 }
@@ -87,18 +89,24 @@ function sampled(traces: Optional<TracesFile>, run: WholeRun): Section | null {
 function opening(summary: Summary): Html {
   const { verdict } = summary;
   const { sign, word } = headline[verdict];
-  const figures = keyFigures(summary);
+  const advice = failureAdvice(summary);
   return html`<header class="verdict ${verdict}">
 <p class="origin">${originOf(summary)}</p>
 <h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>
 <p class="lead">${sentence(conclusion(summary))}</p>
-${reasonList(summary.reasons)}
-${
-  figures.length === 0
-    ? nothing
-    : html`<dl class="figure-row">${figures.map((one) => html`<div><dt>${one.name}</dt><dd>${figureText(one)}</dd></div>`)}</dl>`
-}
+<div id="objectives">${shown(requirementsTable(summary))}</div>
+${reasonList(orderedReasons(summary))}
+${advice === "" ? nothing : html`<p class="advice">${withCode(advice)}</p>`}
 </header>`;
+}
+
+/** Marks the commands that a text has in backticks as code. */
+const withCode = (text: string): Html =>
+  html`${text.split("`").map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`))}`;
+
+function figureRow(summary: Summary): Html {
+  const figures = keyFigures(summary).map((one) => html`<div><dt>${one.name}</dt><dd>${figureText(one)}</dd></div>`);
+  return figures.length === 0 ? nothing : html`<dl class="figure-row">${figures}</dl>`;
 }
 
 function reasonList(reasons: readonly Reason[]): Html {
@@ -163,15 +171,7 @@ function faults(summary: Summary): Section | null {
         [readyAtMs, `${pod} ${endedByCrash ? "crashed by another fault" : faultTraits[fault.kind].back}`],
       ]),
       ...(fault.answers ?? []).map(({ atMs, pod, text }): Seen => [atMs, `${pod} ${text}`]),
-      // The leader may well stay after a request or a change of links.
-      ...((isOnLinks(fault) || fault.answers !== undefined) && fault.leaderAfter === null
-        ? []
-        : [
-            [
-              fault.leaderAfterAtMs,
-              fault.leaderAfter === null ? "new leader" : `${fault.leaderAfter} is the leader`,
-            ] as const,
-          ]),
+      ...leaderEvents(fault),
       ...fault.observations.map(({ atMs, what }): Seen => [atMs, what]),
       ...after(fault.failover_ms, "writes back to normal"),
       ...after(fault.clients?.ms, "writes back to normal, including at members that were cut off"),
@@ -189,11 +189,24 @@ function faults(summary: Summary): Section | null {
     );
     return folded(ordered.length, `events of fault ${position + 1}`, all);
   });
-  const content = html`${shown(faultsTable(summary))}
+  const content = html`${faultStories(summary).map((story) => html`<p>${story}</p>\n`)}${shown(faultsTable(summary))}
 ${meanwhile(summary)}
 ${history}
 <p class="note">Failover is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for failover; they do count as disturbed writes.</p>`;
   return { id: "faults", title: "Faults", content };
+}
+
+/** A successor is expected only if the fault took the leader down. */
+function leaderEvents({
+  kind,
+  members,
+  leaderBefore,
+  leaderAfter,
+  leaderAfterAtMs,
+}: Summary["faults"][number]): Seen[] {
+  if (leaderAfter !== null) return [[leaderAfterAtMs, `${leaderAfter} is the leader`]];
+  const isLeaderDown = faultTraits[kind].isAway && members.some(({ pod }) => pod === leaderBefore);
+  return isLeaderDown ? [[null, "another leader"]] : [];
 }
 
 /** The network while each fault lasted. */
@@ -218,17 +231,23 @@ function meanwhile({ faults: all }: Summary): Html {
   });
 }
 
-/** Returns the section that a checker draws, or one made of its text, violations and tables. */
+/** Returns the section that a checker draws, or else a plain one. */
 function checkerSection(result: CheckerResult, summary: Summary, whole: WholeRun | null): Section | null {
-  const { name, title, text, violations } = result;
+  const { name, title } = result;
   const { judgement } = whole?.checked.find(({ checker }) => checker.name === name) ?? {};
-  const texts = text === undefined ? violations.map((one) => one.text) : [text];
-  const state = violations.length === 0 ? "good" : "bad";
-  const lines = texts.map((line) => html`<p>${{ state, text: `${sentence(line)}.` }}</p>\n`);
-  const tables = checkerTables(result).map(shown);
-  const usual = lines.length + tables.length === 0 ? null : html`${lines}${tables}`;
-  const content = judgement?.section === undefined ? usual : judgement.section(summary);
+  if (judgement?.section === undefined) return plainSection(result, summary);
+  const content = judgement.section(summary);
   return content && { id: name, title, content };
+}
+
+/** Returns a section made of a checker's text, violations and tables, or null if it has none. */
+function plainSection({ name, title, text, violations, tables }: CheckerResult, summary: Summary): Section | null {
+  const texts = text === undefined ? violations.map((one) => one.text) : [text];
+  const isUnproved = summary.properties?.some(({ checker, state }) => checker === name && state !== "held");
+  const state = violations.length > 0 ? "bad" : isUnproved ? "open" : "good";
+  const lines = texts.map((line) => html`<p>${{ state, text: `${sentence(line)}.` }}</p>\n`);
+  const all = [...violations.flatMap(({ proof }) => proof ?? []), ...tables].map(shown);
+  return lines.length + all.length === 0 ? null : { id: name, title, content: html`${lines}${all}` };
 }
 
 const outcomes: Readonly<Record<Summary["checks"][number]["outcome"], Result>> = {

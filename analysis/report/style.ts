@@ -80,6 +80,11 @@ p + p { margin-top: 0.6rem; }
 .open { color: var(--muted); }
 .state { font-weight: 600; white-space: nowrap; }
 p .state { white-space: normal; }
+#objectives .scroll { margin-top: 1.25rem; }
+#objectives :is(tbody th, td) { padding-block: 0.3rem; }
+#objectives tbody th { width: 34%; overflow-wrap: anywhere; }
+#objectives td:last-child { overflow-wrap: anywhere; }
+.verdict .advice { color: var(--muted); margin-top: 0.75rem; overflow-wrap: anywhere; }
 .reasons { list-style: none; padding: 0; margin-top: 1.25rem; max-width: 42rem; }
 .reasons li { padding: 0.75rem 0; border-top: 1px solid var(--rule); overflow-wrap: anywhere; }
 .reasons .fix { color: var(--muted); display: block; }
@@ -187,6 +192,8 @@ progress { width: min(100%, 24rem); accent-color: var(--line-1); }
   table:not(.matrix) tr { display: flex; flex-wrap: wrap; gap: 0 1rem; padding: 0.4rem 0; border-top: 1px solid var(--rule); }
   table:not(.matrix) :is(th, td) { padding: 0.05rem 0; border: 0; overflow-wrap: anywhere; min-width: 0; }
   table:not(.matrix) tbody th { flex-basis: 100%; text-align: left; }
+  #objectives :is(tbody th, td) { padding-block: 0.05rem; }
+  #objectives td::before { content: none; }
   td[data-head]:empty { display: none; }
   td[data-head]::before { content: attr(data-head) " "; color: var(--muted); font-size: 0.85rem; }
   .matrix { font-size: 0.68rem; }

@@ -1,13 +1,11 @@
 import { isOnLinks } from "../../schema/link-set.ts";
 import { endOfFault } from "../../schema/run.ts";
-import type { CheckerResult, Summary } from "../../schema/summary.ts";
-import { faultText, heightText, proofOf } from "./fault-text.ts";
+import type { CheckerResult, Summary, TextTable } from "../../schema/summary.ts";
+import { faultText, hasNewLeader, heightText, proofOf } from "./fault-text.ts";
 import {
   disturbedText,
   failoverText,
-  formatBounds,
   formatCount,
-  formatMetric,
   formatMs,
   formatRate,
   formatRatio,
@@ -15,8 +13,10 @@ import {
   hitText,
   latencyText,
   recoveryText,
+  sentence,
 } from "./format.ts";
 import type { Result } from "./html.ts";
+import { firstViolation, requirementsOf } from "./requirements.ts";
 
 /** A table that the report, the terminal and Markdown have in common. */
 export interface SummaryTable {
@@ -26,15 +26,10 @@ export interface SummaryTable {
   readonly rows: readonly (readonly (string | Result)[])[];
 }
 
-export const objectivesTable = ({ objectives, valid }: Summary): SummaryTable => ({
-  caption: valid ? "Objectives and measured values" : "The run is invalid, so these results do not count",
-  heads: ["metric", "wanted", "measured", "result"],
-  rows: objectives.map((one) => [
-    one.metric,
-    formatBounds(one),
-    one.value === null ? "no value" : formatMetric(one.kind, one.value),
-    { state: valid ? (one.met ? "good" : "bad") : "open", text: one.met ? "met" : "missed" },
-  ]),
+export const requirementsTable = (summary: Summary): SummaryTable => ({
+  caption: summary.valid ? "Properties and objectives" : "The run is invalid, so these results do not count",
+  heads: ["property or objective", "result", "evidence"],
+  rows: requirementsOf(summary).map(({ name, result, evidence }) => [name, result, evidence]),
 });
 
 export const operationsTable = (summary: Summary): SummaryTable => ({
@@ -53,34 +48,46 @@ export const operationsTable = (summary: Summary): SummaryTable => ({
   ]),
 });
 
-export const faultsTable = ({ faults }: Summary): SummaryTable => ({
-  caption: "Faults and their effect on writes",
-  heads: ["fault", "evidence", "failover:", "longest gap:", "new leader:", "ended:", "recovery:", "writes"],
-  rows: faults.map((fault, position) => {
-    const { isProved, text } = proofOf(fault);
-    const since = (atMs: number | null): string =>
-      atMs === null || fault.actedAtMs === null ? "–" : `+${formatMs(atMs - fault.actedAtMs)}`;
-    const { state, ms } = fault.meanwhile?.recovery ?? { state: "unknown", ms: null };
-    return [
-      `${position + 1}: ${faultText(fault)} ${isOnLinks(fault) ? "on " : ""}${hitText(fault)}${heightText(fault)}`,
-      { state: isProved ? "good" : "bad", text },
-      failoverText(fault),
-      gapText(fault),
-      since(fault.leaderAfterAtMs),
-      since(endOfFault(fault)),
-      recoveryText(state, ms),
-      disturbedText(fault),
-    ];
-  }),
-});
+/** The column for the new leader is present only if some fault changed the leader. */
+export function faultsTable({ faults }: Summary): SummaryTable {
+  const ifLeaderChanged = (cell: string): string[] => (faults.some(hasNewLeader) ? [cell] : []);
+  return {
+    caption: "Faults and their effect on the acknowledgement of writes",
+    heads: [
+      "fault",
+      "evidence",
+      "failover:",
+      "longest gap:",
+      ...ifLeaderChanged("new leader:"),
+      "ended:",
+      "recovery:",
+      "writes",
+    ],
+    rows: faults.map((fault, position) => {
+      const { isProved, text } = proofOf(fault);
+      const since = (atMs: number | null): string =>
+        atMs === null || fault.actedAtMs === null ? "–" : `+${formatMs(atMs - fault.actedAtMs)}`;
+      const { state, ms } = fault.meanwhile?.recovery ?? { state: "unknown", ms: null };
+      return [
+        `${position + 1}: ${faultText(fault)} ${isOnLinks(fault) ? "on " : ""}${hitText(fault)}${heightText(fault)}`,
+        { state: isProved ? "good" : "bad", text },
+        failoverText(fault),
+        gapText(fault),
+        ...ifLeaderChanged(hasNewLeader(fault) ? since(fault.leaderAfterAtMs) : "–"),
+        since(endOfFault(fault)),
+        recoveryText(state, ms),
+        disturbedText(fault),
+      ];
+    }),
+  };
+}
 
-/** Returns the tables of a checker. Proofs of violations are cut to a number of rows. */
-export const checkerTables = (
-  { violations, tables }: CheckerResult,
-  mostProofRows = Number.POSITIVE_INFINITY,
-): SummaryTable[] => [
-  ...violations.flatMap(({ proof }) =>
-    proof === undefined ? [] : { ...proof, rows: proof.rows.slice(0, mostProofRows) },
-  ),
-  ...tables,
-];
+/** Returns the proofs of a checker's violations, except the proof that is shown with the verdict. */
+export function otherProofs({ violations }: CheckerResult, summary: Summary): TextTable[] {
+  const shown = firstViolation(summary)?.violation;
+  return violations.flatMap((violation) => (violation === shown ? [] : (violation.proof ?? [])));
+}
+
+/** Returns the text of a checker as a sentence, or nothing if the row of a property has the same text. */
+export const checkerText = ({ text }: CheckerResult, { properties = [] }: Summary): string =>
+  text === undefined || properties.some((property) => property.text === text) ? "" : `${sentence(text)}.`;

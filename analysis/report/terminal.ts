@@ -1,9 +1,13 @@
 import { stripVTControlCharacters, styleText } from "node:util";
-import type { ObjectiveResult, Reason, Summary, Verdict } from "../../schema/summary.ts";
+import type { Reason, Summary, TextTable, Verdict } from "../../schema/summary.ts";
+import { failureAdvice, orderedReasons } from "./advice.ts";
 import { conclusion } from "./conclusion.ts";
 import { failureRows } from "./failures.ts";
-import { plural, sentence } from "./format.ts";
-import { checkerTables, faultsTable, objectivesTable, operationsTable, type SummaryTable } from "./tables.ts";
+import { faultStories } from "./fault-story.ts";
+import { plural } from "./format.ts";
+import { signs } from "./html.ts";
+import { firstViolation, type Requirement, requirementsOf } from "./requirements.ts";
+import { checkerText, faultsTable, operationsTable, otherProofs, type SummaryTable } from "./tables.ts";
 
 /** Size and colour of the text. */
 export interface RenderOptions {
@@ -17,42 +21,49 @@ export interface RenderOptions {
 
 type Style = Parameters<typeof styleText>[0];
 type Paint = (style: Style, text: string) => string;
+type Wrap = (text: string, indent: number) => string;
 
 /** Rows of a proof, and failure messages of each operation, that are shown; the report has more. */
 const mostExamples = 3;
+/** Rows of the proof that follows the verdict. */
+const mostEvidenceRows = 8;
 
 const faultLegend =
   "Failover and times with + count from the start of the fault, recovery from its end. Late writes were much slower than before the fault.";
 
 const verdictStyle: Readonly<Record<Verdict, Style>> = { pass: "green", fail: "red", invalid: "yellow" };
 
-/** A summary as text for a terminal; plain without `color`, the same characters otherwise. Ends with a newline. */
+/**
+ * Renders a summary for a terminal, with a final newline. The details come first, so that the conclusion, the requirements and the
+ * first evidence are on the screen when the command ends.
+ */
 export function renderSummary(summary: Summary, options: RenderOptions): string {
   // The caller has decided about colour; what the environment says must not change a golden text.
   const paint: Paint = (style, text) => (options.color ? styleText(style, text, { validateStream: false }) : text);
   const wrap = (text: string, indent: number): string => wrapText(clean(text), options.width, indent);
-  const sections = [
+  const [mainReason, ...otherReasons] = orderedReasons(summary);
+  const details = [
     heading(summary, paint),
-    remarks("Why the run is invalid", summary.reasons, paint, wrap),
-    lines(summaryTable(objectivesTable(summary), paint), ...objectiveNotes(summary.objectives, wrap)),
     operations(summary, paint, options.width),
     failures(summary, paint, wrap),
-    summary.faults.length === 0
-      ? ""
-      : lines(summaryTable(faultsTable(summary), paint), paint("dim", wrap(faultLegend, 0))),
-    ...(summary.checkers ?? []).map((checker) =>
-      lines(
-        checker.text === undefined ? "" : `${sentence(clean(checker.text))}.`,
-        checkerTables(checker, mostExamples)
-          .map((one) => summaryTable(one, paint))
-          .filter((text) => text !== "")
-          .join("\n\n"),
-      ),
-    ),
-    remarks("Warnings", summary.warnings, paint, wrap),
-    ending(summary, options, paint),
+    faults(summary, paint, wrap),
+    ...(summary.checkers ?? []).flatMap((checker) => [
+      wrap(checkerText(checker, summary), 0),
+      ...otherProofs(checker, summary).map((proof) => proofTable(proof, mostExamples, paint)),
+      ...checker.tables.map((one) => summaryTable(one, paint)),
+    ]),
+    reasonList("Warnings", summary.warnings, paint, wrap),
+    reasonList("Other reasons why the run is invalid", otherReasons, paint, wrap),
   ];
-  return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
+  const proof = firstViolation(summary)?.violation.proof;
+  const verdict = [
+    verdictSentence(summary, options.width, paint),
+    requirementRows(requirementsOf(summary), options.width, paint),
+    proof === undefined ? "" : proofTable(proof, mostEvidenceRows, paint),
+    reasonList("Why the run is invalid", mainReason === undefined ? [] : [mainReason], paint, wrap),
+    lines(wrap(failureAdvice(summary), 0), options.report === undefined ? "" : `Report: ${options.report}`),
+  ];
+  return `${[...details, ...verdict].filter((section) => section !== "").join("\n\n")}\n`;
 }
 
 const lines = (...parts: readonly string[]): string => parts.filter((part) => part !== "").join("\n");
@@ -66,12 +77,39 @@ function summaryTable({ heads, rows }: SummaryTable, paint: Paint): string {
   return rows.length === 0 ? "" : table(heads, cells, paint);
 }
 
-/** The result in words; it comes last, since people read the end of a terminal first. */
-function ending(summary: Summary, { report, width }: RenderOptions, paint: Paint): string {
+function proofTable(proof: TextTable, mostRows: number, paint: Paint): string {
+  if (proof.rows.length === 0) return "";
+  const omitted = proof.rows.length - mostRows;
+  return lines(
+    paint("bold", clean(proof.caption)),
+    summaryTable({ ...proof, rows: proof.rows.slice(0, mostRows) }, paint),
+    omitted > 0 ? paint("dim", `The report has ${plural(omitted, "more row")}.`) : "",
+  );
+}
+
+function verdictSentence(summary: Summary, width: number, paint: Paint): string {
   const word = summary.verdict.toUpperCase();
   const text = wrapText(`${word}: ${clean(conclusion(summary))}`, width, 0);
-  const painted = paint("bold", paint(verdictStyle[summary.verdict], word)) + text.slice(word.length);
-  return report === undefined ? painted : `${painted}\nReport: ${report}`;
+  return paint("bold", paint(verdictStyle[summary.verdict], word) + text.slice(word.length));
+}
+
+/** Lays out the result, the name and the evidence in columns. The last two wrap, and the name gets at most half of their space. */
+function requirementRows(requirements: readonly Requirement[], width: number, paint: Paint): string {
+  const labelOf = ({ result }: Requirement): string => `${signs[result.state]} ${result.text}`;
+  const labelWidth = Math.max(...requirements.map((one) => labelOf(one).length));
+  const textWidth = width - labelWidth - 2 * gap.length;
+  const nameWidth = Math.min(Math.max(...requirements.map(({ name }) => name.length)), Math.floor(textWidth / 2));
+  const rows = requirements.flatMap((one) => {
+    const label = paint(resultStyles[one.result.state], labelOf(one).padEnd(labelWidth));
+    const name = wrapText(clean(one.name), nameWidth, 0).split("\n");
+    const evidence = wrapText(clean(one.evidence), textWidth - nameWidth, 0).split("\n");
+    return Array.from({ length: Math.max(name.length, evidence.length) }, (_, line) =>
+      [line === 0 ? label : " ".repeat(labelWidth), (name[line] ?? "").padEnd(nameWidth), evidence[line] ?? ""]
+        .join(gap)
+        .trimEnd(),
+    );
+  });
+  return lines(...rows);
 }
 
 /** Text from outside, without what would steer a terminal. */
@@ -80,19 +118,12 @@ export function clean(text: string): string {
   return stripVTControlCharacters(text).replace(/[\u0000-\u001f\u007f-\u009f]/g, " ");
 }
 
-function heading({ verdict, objectives, experiment, run, target }: Summary, paint: Paint): string {
-  const missed = objectives.filter(({ met }) => !met).length;
-  const why = verdict === "invalid" ? "" : `${missed} of ${plural(objectives.length, "objective")} missed  `;
+function heading({ verdict, experiment, run, target }: Summary, paint: Paint): string {
   const name = paint("dim", `${clean(experiment)} ${clean(run)} on ${clean(target)}`);
-  return `${paint("bold", paint(verdictStyle[verdict], verdict.toUpperCase()))}  ${why}${name}`;
+  return `${paint("bold", paint(verdictStyle[verdict], verdict.toUpperCase()))}  ${name}`;
 }
 
-function remarks(
-  title: string,
-  reasons: readonly Reason[],
-  paint: Paint,
-  wrap: (text: string, indent: number) => string,
-): string {
+function reasonList(title: string, reasons: readonly Reason[], paint: Paint, wrap: Wrap): string {
   if (reasons.length === 0) {
     return "";
   }
@@ -103,14 +134,13 @@ function remarks(
   return [paint("bold", title), ...lines].join("\n");
 }
 
-/** Why objectives have no value, and why some are judged that nobody wrote. */
-function objectiveNotes(results: readonly ObjectiveResult[], wrap: (text: string, indent: number) => string): string[] {
-  const without = results.filter(({ value }) => value === null);
-  const whys = [...Map.groupBy(without, ({ reason }) => reason ?? "no measurement")].map(
-    ([why, own]) => `${own.map(({ metric }) => metric).join(", ")} not measured: ${why}`,
+function faults(summary: Summary, paint: Paint, wrap: Wrap): string {
+  if (summary.faults.length === 0) return "";
+  return lines(
+    ...faultStories(summary).map((story) => wrap(story, 2)),
+    summaryTable(faultsTable(summary), paint),
+    paint("dim", wrap(faultLegend, 0)),
   );
-  const implied = results.flatMap((result) => (result.implied ? (result.reason ?? []) : []));
-  return [...whys, ...implied].map((text) => wrap(`  ${text}.`, 4));
 }
 
 /** One percentile is left out where the table would be wider than the terminal. */
@@ -123,7 +153,7 @@ function operations(summary: Summary, paint: Paint, width: number): string {
   return summaryTable({ ...whole, heads: whole.heads.toSpliced(spare, 1), rows }, paint);
 }
 
-function failures(summary: Summary, paint: Paint, wrap: (text: string, indent: number) => string): string {
+function failures(summary: Summary, paint: Paint, wrap: Wrap): string {
   const rows = failureRows(summary, mostExamples).flatMap(({ operation, count, reason, example }) => [
     wrap(`- ${operation}, ${count} × ${reason}`, 4),
     example === undefined ? "" : paint("dim", wrap(`    example answer: ${example}`, 4)),
@@ -131,11 +161,13 @@ function failures(summary: Summary, paint: Paint, wrap: (text: string, indent: n
   return rows.length === 0 ? "" : lines(paint("bold", "Most common failures"), ...rows);
 }
 
+const gap = "  ";
+
 const visibleLength = (text: string): number => stripVTControlCharacters(text).length;
 
 /** Columns two spaces apart; those whose head ends with a colon, which is not shown, hold figures. */
 export function table(heads: readonly string[], rows: readonly (readonly string[])[], paint: Paint): string {
-  const titles = heads.map((head) => head.replace(/:$/, ""));
+  const titles = heads.map((head) => clean(head).replace(/:$/, ""));
   const widths = titles.map((_, column) =>
     Math.max(...[titles, ...rows].map((row) => visibleLength(row[column] ?? ""))),
   );
@@ -145,7 +177,7 @@ export function table(heads: readonly string[], rows: readonly (readonly string[
         const space = " ".repeat((widths[column] ?? 0) - visibleLength(cell));
         return heads[column]?.endsWith(":") ? space + cell : cell + space;
       })
-      .join("  ")
+      .join(gap)
       .trimEnd();
   return [paint("dim", line(titles)), ...rows.map(line)].join("\n");
 }

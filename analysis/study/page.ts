@@ -1,4 +1,4 @@
-import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import { failuresOf, type StudyRecord, type StudyRun } from "../../schema/study/record.ts";
 import type { Summary } from "../../schema/summary.ts";
 import { searchSections } from "../break/page.ts";
 import type { Measure } from "../compare/metrics.ts";
@@ -72,8 +72,7 @@ function runTable(record: StudyRecord, key: readonly Measure[]): Html {
     ["run", "verdict", ...fields, ...key.map(({ metric }) => `${metric}:`)],
     record.runs.map((run) => {
       const { sign, word } = headline[run.verdict];
-      const why =
-        run.verdict === "invalid" ? run.against : run.objectives.filter(({ met }) => !met).map(({ metric }) => metric);
+      const why = run.verdict === "invalid" ? run.against : failuresOf(run);
       return [
         html`<a href="${reportOf(run.run)}">${run.run}</a>`,
         html`<span class="state ${run.verdict}">${sign} ${word.toLowerCase()}</span> ${why.join(", ")}`,

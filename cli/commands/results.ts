@@ -1,6 +1,7 @@
 import { basename, join, resolve } from "node:path";
 import { Command } from "commander";
 import { readSummary } from "../../analysis/earlier-summary.ts";
+import { namesAgainst } from "../../analysis/report/requirements.ts";
 import { experimentNames, runFolders, uncollectedRuns } from "../../analysis/results/run-folders.ts";
 import type { Summary } from "../../schema/summary.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
@@ -34,7 +35,6 @@ function describe(folder: string, summary: Summary | undefined): string {
   if (summary === undefined) {
     return `${id}  no readable summary (orrery report ${id} creates one)`;
   }
-  const missed = summary.objectives.filter((objective) => !objective.met).map((objective) => objective.metric);
-  const why = summary.valid ? missed : [...new Set(summary.reasons.map((reason) => reason.check))];
+  const why = namesAgainst(summary);
   return [id, summary.verdict, summary.target, ...(why.length > 0 ? [why.join(", ")] : [])].join("  ");
 }

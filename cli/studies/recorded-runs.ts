@@ -1,6 +1,6 @@
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
-import { type Settings, type StudyRecord, type StudyRun, settingsText } from "../../schema/study/record.ts";
+import { failuresOf, type Settings, type StudyRecord, type StudyRun, settingsText } from "../../schema/study/record.ts";
 import { newRunId } from "../stages/request.ts";
 import type { Console } from "../terminal/console.ts";
 
@@ -78,11 +78,11 @@ export class RecordedRuns {
   }
 }
 
-function resultText({ run, verdict, against, objectives, seen }: StudyRun): string {
-  const missed = objectives.filter(({ met }) => !met).map(({ metric }) => metric);
+function resultText(made: StudyRun): string {
+  const { run, verdict, against, seen } = made;
   const broken = seen?.broken.map(({ what }) => what.replaceAll("-", " "));
   if (broken !== undefined && broken.length > 0) return `${run} broke it: ${broken.join(", ")}`;
   if (seen?.tells === true) return `${run} held`;
-  const why = verdict === "invalid" ? against : missed;
+  const why = verdict === "invalid" ? against : failuresOf(made);
   return `${run} ${verdict}${why.length === 0 ? "" : `: ${why.join(", ")}`}`;
 }

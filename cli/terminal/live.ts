@@ -195,7 +195,11 @@ function workerLine(worker: LiveView["workers"][number], paint: Paint): string {
   const { index, state, ratePerSecond, p99Ms, failed, inFlight } = worker;
   const bad = state === "silent" || state === "not here";
   const figures = `${formatRate(ratePerSecond).padStart(10)}  p99 ${(p99Ms === null ? "none" : formatMs(p99Ms)).padStart(8)}  ${formatCount(failed)} failed, ${formatCount(inFlight)} in flight`;
-  return `worker ${String(index).padEnd(3)} ${paint(bad ? "yellow" : state === "delivered" ? "green" : "dim", state.padEnd(10))} ${figures}`;
+  const style = bad ? "yellow" : state === "delivered" ? "green" : "dim";
+  const name = `worker ${String(index).padEnd(3)}`;
+  // A worker in any other state has no current figures.
+  const isReporting = state === "loading" || state === "delivered";
+  return isReporting ? `${name} ${paint(style, state.padEnd(10))} ${figures}` : `${name} ${paint(style, state)}`;
 }
 
 const memberStyles = { gone: "red", "cut off": "red", leader: "bold", back: "green", untouched: "dim" } as const;

@@ -1,6 +1,7 @@
 import { readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { type KeyFigure, keyFigures } from "../../analysis/report/opening.ts";
+import { namesAgainst } from "../../analysis/report/requirements.ts";
 import {
   experimentNames,
   foldersIn,
@@ -23,7 +24,7 @@ export interface KeptRun {
 }
 
 interface RunFigures extends Pick<Summary, "verdict" | "started" | "target"> {
-  /** Objectives that were missed, or checks against the run. */
+  /** The properties, objectives or validity checks that kept the run from passing. */
   readonly why: string;
   readonly figures: readonly KeyFigure[];
 }
@@ -47,8 +48,15 @@ export interface ListedExperiment {
 /** The fields that a list needs: reading all of them takes several times as long. */
 const listed = summarySchema
   .pick({
-    ...{ verdict: true, started: true, target: true, valid: true, metrics: true },
-    ...{ operations: true, objectives: true, reasons: true },
+    verdict: true,
+    started: true,
+    target: true,
+    valid: true,
+    metrics: true,
+    operations: true,
+    objectives: true,
+    properties: true,
+    reasons: true,
   })
   .strip();
 
@@ -125,7 +133,7 @@ export class RunList {
 }
 
 function figuresOf(summary: unknown): RunFigures {
-  const { verdict, started, target, valid, objectives, reasons, ...rest } = listed.parse(summary);
-  const why = valid ? objectives.flatMap(({ met, metric }) => (met ? [] : metric)) : reasons.map(({ check }) => check);
-  return { verdict, started, target, why: [...new Set(why)].join(", "), figures: keyFigures(rest) };
+  const parsed = listed.parse(summary);
+  const { verdict, started, target } = parsed;
+  return { verdict, started, target, why: namesAgainst(parsed).join(", "), figures: keyFigures(parsed) };
 }

@@ -32,6 +32,13 @@ const studyRunSchema = z.strictObject({
 });
 export type StudyRun = z.output<typeof studyRunSchema>;
 
+/** Names why a valid run failed: its unmet objectives, and the kinds of its violations. */
+export function failuresOf({ objectives, violations = [] }: Pick<StudyRun, "objectives" | "violations">): string[] {
+  const unmet = objectives.filter(({ met }) => !met).map(({ metric }) => metric);
+  // The kind lost-writes, for example, only repeats the metric lost_writes.
+  return [...unmet, ...violations.filter((kind) => !unmet.includes(kind.replaceAll("-", "_")))];
+}
+
 const foundSchema = z.strictObject({
   what: z.string(),
   /** The finding in the words of the run that shows it best. */

@@ -1,8 +1,7 @@
-import type { StudyRecord } from "../../schema/study/record.ts";
-import type { Summary } from "../../schema/summary.ts";
+import { failuresOf, type StudyRecord, type StudyRun } from "../../schema/study/record.ts";
 import type { KnownBug } from "./examples.ts";
 
-export type Outcome = Pick<Summary, "verdict" | "objectives">;
+export type Outcome = Pick<StudyRun, "verdict" | "objectives" | "violations">;
 
 export interface Row {
   readonly bug: KnownBug;
@@ -21,10 +20,10 @@ export function isReproduced({ faulty, fixed }: Pick<Row, "faulty" | "fixed">, r
   return isComplete && failedRuns(faulty).length >= 0.8 * validRuns(faulty).length && failedRuns(fixed).length === 0;
 }
 
-/** Names the missed objectives, so that a run that failed for another reason than the bug stands out. */
+/** Names the missed objectives and the violations, so that a run that failed for another reason than the bug stands out. */
 function sideText(runs: readonly Outcome[]): string {
   const [failed, valid] = [failedRuns(runs), validRuns(runs)];
-  const missed = failed.flatMap(({ objectives }) => objectives.flatMap(({ metric, met }) => (met ? [] : metric)));
+  const missed = failed.flatMap(failuresOf);
   const notes = [...Map.groupBy(missed, String)].map(([metric, { length }]) => `\`${metric}\` in ${length}`);
   if (valid.length < runs.length) notes.push(`${runs.length - valid.length} more invalid`);
   return `${failed.length} of ${valid.length}${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`;

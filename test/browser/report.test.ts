@@ -26,6 +26,13 @@ const peers: SimulatedPeers = {
 const variants: Readonly<Record<string, RunOptions>> = {
   pass: { ...short, outage },
   fail: { ...short, outage, objectives: [{ metric: "get.latency.p50", max: "2ms" }] },
+  violated: {
+    ...short,
+    editWorker: (worker) => ({
+      ...worker,
+      durability: { ...worker.durability, lost: 1, examples: [{ key: "w0-7", expected: ["a1"], found: null }] },
+    }),
+  },
   invalid: { ...short, latenessMs: (random) => random() * 40 },
   damaged: { ...short, editWorker: () => ({}) },
   traced: { ...short, outage },

@@ -1,6 +1,7 @@
 import { relative } from "node:path";
 import type { NamedOverlay } from "../../../analysis/report/figures.ts";
 import { writeReports } from "../../../analysis/report/files.ts";
+import { isBroken } from "../../../analysis/report/requirements.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import { analyse } from "../../../analysis/summary.ts";
 import type { Summary } from "../../../schema/summary.ts";
@@ -32,7 +33,11 @@ export function announce(outcome: RunOutcome, console: Console): void {
 }
 
 function otherJudgement({ verdict }: Summary, anew: Summary): string {
-  const [reason] = [...anew.reasons.map(({ text }) => text), ...anew.objectives.flatMap(({ reason }) => reason ?? [])];
+  const [reason] = [
+    ...anew.reasons.map(({ text }) => text),
+    ...(anew.properties ?? []).filter(isBroken).map(({ text }) => text),
+    ...anew.objectives.flatMap(({ reason }) => reason ?? []),
+  ];
   const why = reason === undefined ? "" : `: ${reason.replace(/\.$/, "")}`;
   return `this run keeps its recorded verdict, ${verdict}, although the current version would report ${anew.verdict}${why}. Delete its summary.json to judge it again.`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { conclusion } from "../../../analysis/report/conclusion.ts";
+import { faultStories } from "../../../analysis/report/fault-story.ts";
 import { renderReport } from "../../../analysis/report/page.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import type { ConductorResult } from "../../../schema/results.ts";
@@ -37,8 +37,8 @@ test("members that changed are told like a fault, with the gap they made", async
   const { summary } = await changedRun(3_000);
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 3_000 } }] });
   expect(summary.metrics.gap).toBe(summary.faults[0]?.meanwhile?.gap_ms);
-  expect(conclusion(summary)).toContain(
-    "the network was scaled to 5 members after 4 s; the network kept serving without interruption",
+  expect(faultStories(summary)[0]).toContain(
+    "the network was scaled to 5 members after 4 s; writes were still acknowledged",
   );
   expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/reconfigure to 5 members kv-3, kv-4 +proved/);
 });
@@ -96,7 +96,7 @@ test("an upgraded member is replaced by the experiment, and the report has its v
   const { summary } = analysis;
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 2_000 } }] });
   expect(summary.members?.changes).toMatchObject([{ pod: "kv-2", by: "fault" }]);
-  expect(conclusion(summary)).toContain("1 member was switched to orrery/kv:2 after 4 s");
+  expect(faultStories(summary)[0]).toContain("1 member was switched to orrery/kv:2 after 4 s");
   expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/upgrade to orrery\/kv:2: kv-2 +proved/);
   expect(renderReport(analysis)).toContain("kv-2: orrery/kv:1 from -2 s, orrery/kv:2 from 6 s");
 });
@@ -138,7 +138,9 @@ test("a request is reported with its responses, and its gap covers the time afte
   const { summary } = analysis;
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ failover: { state: "none" } }] });
   expect(summary.faults[0]?.meanwhile?.operations).toBeGreaterThan(100);
-  expect(conclusion(summary)).toContain("a request was sent to 2 members after 4 s; the network kept serving");
+  expect(faultStories(summary)[0]).toContain(
+    "a request was sent to 2 members after 4 s; writes were still acknowledged",
+  );
   expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/request kv-0, kv-1 +proved/);
   expect(renderReport(analysis)).toContain("kv-1 responded with status 200, vote counted");
 });

@@ -60,7 +60,7 @@ test("a violation fails the run without an objective, and appears in every repor
     renderMarkdown(summary),
     renderReport(analysis),
   ]) {
-    expect(text).toContain("The chain forked.");
+    expect(text).toContain("run failed because the chain forked.");
     expect(text).toMatch(/17.*aa and (<|&lt;)bb/);
   }
   expect(renderReport(analysis)).not.toContain("<bb>");

@@ -1,154 +1,216 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { failureAdvice, orderedReasons } from "../../../analysis/report/advice.ts";
 import { conclusion } from "../../../analysis/report/conclusion.ts";
-import { analyse } from "../../../analysis/summary.ts";
+import { renderJunit } from "../../../analysis/report/junit.ts";
+import { renderMarkdown } from "../../../analysis/report/markdown.ts";
+import { renderReport } from "../../../analysis/report/page.ts";
+import { namesAgainst, requirementsOf } from "../../../analysis/report/requirements.ts";
+import { renderSummary } from "../../../analysis/report/terminal.ts";
 import { logMetric } from "../../../schema/log-lines.ts";
-import type { ObjectiveResult, Reason, Summary } from "../../../schema/summary.ts";
-import { makeRunFolder } from "../../support/results.ts";
-import { shortRun } from "./run.ts";
+import { failuresOf } from "../../../schema/study/record.ts";
+import type { CheckerResult, ObjectiveResult, PropertyResult, Reason, Summary } from "../../../schema/summary.ts";
+import { analysed, summaryWithOutage } from "./run.ts";
 
-const folder = await mkdtemp(join(tmpdir(), "orrery-conclusion-"));
-await makeRunFolder(folder, { ...shortRun, outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
-const { summary } = await analyse(folder);
-await rm(folder, { recursive: true });
-const [fault] = summary.faults;
-if (fault === undefined) throw new Error("the run has no fault");
-const busy: Reason = { check: "busy", text: "Worker 0 was held up 2 s.", fix: "Add CPU.", machine: true };
-const violation = {
-  kind: "lost-writes",
-  description: "Writes were lost.",
-  text: "3 were lost",
+const { properties: _, ...older } = await summaryWithOutage();
+const held: PropertyResult = {
+  name: "retention",
+  checker: "chain",
+  title: "Final blocks stay",
+  state: "held",
+  text: "37 blocks were read again",
+};
+const violated: PropertyResult = {
+  ...held,
+  name: "agreement",
+  title: "Members agree",
+  state: "violated",
+  text: "two blocks at height 5",
+};
+const unchecked: PropertyResult = { ...held, name: "recovery", state: "not-checked", text: "a fault lasts to the end" };
+const unknown: PropertyResult = { ...held, name: "catch-up", state: "unknown", text: "no member answered" };
+const violation: CheckerResult["violations"][number] = {
+  kind: "fork",
+  property: "agreement",
+  description: "Members finalized different blocks.",
+  text: violated.text,
+  cause: "the chain forked at height 5",
   at_ms: null,
   allowed: false,
+  proof: { caption: "The branches", heads: ["height", "hashes"], rows: [["5", "aa and bb"]] },
 };
-const checkers = [
-  { name: "durability", title: "Durability", text: "3 of 90 writes were lost", violations: [violation], tables: [] },
-];
-const missed = {
-  metric: "lost_writes",
-  kind: "count",
-  max: 0,
-  value: 3,
-  met: false,
-  reason: "3 is more than 0",
-} as const;
-const late = {
+const chain: CheckerResult = { name: "chain", title: "Chain", violations: [violation], tables: [] };
+const passed: Summary = { ...older, properties: [held] };
+const forked: Summary = { ...older, verdict: "fail", properties: [violated, held], checkers: [chain] };
+
+const busy: Reason = { check: "busy", text: "Worker 0 was held up 2 s.", fix: "Add CPU.", machine: true };
+const late: ObjectiveResult = {
   metric: "gap",
   kind: "duration",
   max: 5,
   value: 9,
   met: false,
   reason: "9 ms is more than 5 ms",
-} as const;
+};
+const forks: ObjectiveResult = {
+  metric: "forks",
+  kind: "count",
+  max: 0,
+  value: 3,
+  met: false,
+  reason: "3 is more than 0",
+};
+const implied: ObjectiveResult = {
+  ...forks,
+  implied: true,
+  reason: `${violated.text}; to allow that, add an objective on forks`,
+};
+const unmeasured: ObjectiveResult = { ...late, metric: "failover", value: null, reason: "no fault was injected" };
 
-test("a network that went through a fault is told with its figures", () => {
-  expect(conclusion(summary)).toBe(
-    "the leader was killed after 4 s; the network elected a new leader and answered again after 955 ms; of 305 acknowledged writes, 305 were read back and none was lost; enough to detect a loss of 0.4 % or more.",
-  );
-});
+describe("a pass", () => {
+  test("counts what held and what was met", () => {
+    expect(conclusion(passed)).toBe("1 property held and 2 objectives were met.");
+    expect(conclusion(older)).toBe("2 objectives were met.");
+    expect(conclusion({ ...older, objectives: [] })).toBe("98.3 % of 1,000 operations succeeded.");
+  });
 
-describe("a fault", () => {
-  const told = (changes: Partial<typeof fault>) => conclusion({ ...summary, faults: [{ ...fault, ...changes }] });
-  const calm = { ...fault.failover, state: "none" } as const;
-
-  test("that nobody noticed", () => {
-    expect(told({ failover: calm, leaderAfter: null })).toContain(
-      "after 4 s; the network kept serving without interruption;",
+  test("names the properties that were not checked or were violated", () => {
+    expect(
+      conclusion({ ...passed, objectives: [], properties: [held, unchecked, { ...violated, allowed: true }] }),
+    ).toBe(
+      "1 property held; 1 property was violated within the objectives (agreement); 1 property was not checked (recovery).",
     );
   });
-  test("that slowed writes without stopping them is not described as an outage", () => {
-    const meanwhile = fault.meanwhile && { ...fault.meanwhile, gap_ms: 60 };
-    expect(told({ meanwhile })).toContain("and returned to normal after 955 ms (longest gap: 60 ms);");
-  });
-  test("of several members, and of one by its ordinal", () => {
-    const target = { role: "follower", count: 2 };
-    expect(told({ kind: "pause", target, members: [...fault.members, ...fault.members] })).toContain(
-      "2 followers were paused after 4 s;",
-    );
-    const peers = fault.members.map((member) => ({ ...member, role: "peer" }));
-    expect(told({ kind: "slow", members: peers, leaderBefore: null })).toContain("peer kv-0 was slowed down");
-    const unknown = fault.members.map((member) => ({ ...member, role: "unknown" }));
-    expect(told({ members: unknown, leaderBefore: null })).toMatch(/^kv-0 was killed/);
-  });
-});
 
-test("without faults the share of answers is told", () => {
-  expect(conclusion({ ...summary, faults: [], checkers: [] })).toBe("the network answered 98.3 % of 1,000 operations.");
+  test("that is stored does not present a violation of a later analysis as its evidence", () => {
+    const text = renderSummary({ ...older, checkers: [chain] }, { color: false, width: 100 });
+    expect(text.slice(text.indexOf("PASS:"))).not.toMatch(/branches|machine/);
+  });
 });
 
 describe("a failure", () => {
-  const failed: Summary = { ...summary, verdict: "fail", objectives: [late] };
+  const failed: Summary = { ...passed, verdict: "fail", objectives: [late] };
 
-  test("names what was missed and clears the machine", () => {
-    expect(conclusion(failed)).toMatch(
-      /^the run failed because gap was 9 ms \(wanted: at most 5 ms\)\. .* The machine was not the cause/,
+  test("names the first violation, although no objective was missed", () => {
+    expect(conclusion(forked)).toBe("the run failed because the chain forked at height 5.");
+    expect(namesAgainst(forked)).toEqual(["agreement"]);
+    expect(failuresOf({ objectives: [], violations: ["fork"] })).toEqual(["fork"]);
+    expect(failureAdvice({ ...forked, warnings: [busy] })).toBe("A busy machine cannot cause this.");
+  });
+
+  test("of an older run takes the cause from the objective, or else from the description", () => {
+    const { cause, ...plain } = violation;
+    const stored: Summary = { ...older, verdict: "fail", checkers: [{ ...chain, violations: [plain] }] };
+    expect(conclusion({ ...stored, objectives: [unmeasured, { ...implied, cause }] })).toBe(conclusion(forked));
+    expect(conclusion(stored)).toBe("the run failed because members finalized different blocks.");
+  });
+
+  test("names one objective, preferably a measured one", () => {
+    expect(conclusion({ ...failed, objectives: [unmeasured, late] })).toBe(
+      "the run failed because gap was 9 ms (wanted: at most 5 ms); 1 other objective was not met.",
+    );
+    expect(conclusion({ ...failed, objectives: [unmeasured] })).toBe(
+      "the run failed because failover could not be measured: no fault was injected.",
     );
   });
-  test("by a lost write is the network's, however busy the machine was", () => {
-    expect(conclusion({ ...failed, checkers, objectives: [missed], warnings: [busy] })).toMatch(
-      /lost_writes was 3 .*; 3 of 90 writes were lost\. Writes were lost\. .*busy machine/,
-    );
-  });
-  test("of a log or PromQL objective does not blame a busy machine", () => {
-    const withMissed = (objective: ObjectiveResult) =>
-      conclusion({ ...failed, objectives: [late, objective], warnings: [busy] });
-    expect(withMissed({ ...missed, metric: logMetric("panic") })).toMatch(
-      /`orrery logs kv\/\S+` prints the members' logs\.$/,
-    );
-    expect(withMissed({ ...missed, kind: "value", metric: "max(errors)" })).not.toContain("machine");
-  });
-  test("on a busy machine names the machine", () => {
-    expect(conclusion({ ...failed, warnings: [busy] })).toContain(
+
+  test("of a timed objective says whether the machine may be the cause", () => {
+    expect(failureAdvice(failed)).toContain("The machine was not the cause");
+    expect(failureAdvice({ ...failed, warnings: [busy] })).toContain(
       "The machine may be the cause: worker 0 was held up 2 s. Run it again",
     );
+  });
+
+  test("of a log or PromQL objective does not blame a busy machine", () => {
+    const adviceFor = (objective: ObjectiveResult) =>
+      failureAdvice({ ...failed, objectives: [late, objective], warnings: [busy] });
+    expect(adviceFor({ ...forks, metric: logMetric("panic") })).toMatch(
+      /^`orrery logs kv\/\S+` prints the members' logs\.$/,
+    );
+    expect(adviceFor({ ...forks, kind: "value", metric: "max(errors)" })).toBe("");
   });
 });
 
 describe("an invalid run", () => {
   const broken: Reason = { check: "results", text: "Worker 1 has no results.", fix: "Look at its log." };
-  const invalid: Summary = { ...summary, verdict: "invalid", reasons: [broken] };
+  const invalid: Summary = { ...passed, verdict: "invalid", valid: false, reasons: [broken] };
 
-  test("says what is wrong with it and what to do", () => {
-    expect(conclusion(invalid)).toBe(
-      "this run says nothing about the network, because it was not measured as planned. Worker 1 has no results. Look at its log.",
+  test("quotes a short reason, and summarizes a long one", () => {
+    expect(conclusion(invalid)).toBe("this run says nothing about the network: Worker 1 has no results.");
+    const reasons = [{ ...broken, text: `No member answered${", not once".repeat(10)}.` }];
+    expect(conclusion({ ...invalid, reasons })).toMatch(/because it was not measured as planned\.$/);
+    expect(conclusion({ ...invalid, reasons, properties: [unknown] })).toMatch(
+      /too little evidence for "Final blocks stay"\.$/,
     );
   });
-  test("blames no busy machine for a member that somebody deleted", () => {
-    const deleted: Reason = { check: "members", text: "Pod kv-1: deleted.", fix: "Delete no pods." };
-    expect(conclusion({ ...invalid, reasons: [broken, deleted], warnings: [busy] })).toContain(
-      "because it was not measured as planned. Pod kv-1: deleted. Delete no pods.",
-    );
-  });
-  test("blames no busy machine for a version that does not serve", () => {
-    const stopped: Reason = { check: "faults", text: "Fault 1 was not applied: kv-2 does not start.", fix: "Look." };
-    const faults: Summary["faults"] = [{ ...fault, kind: "upgrade", applied: false }];
-    expect(conclusion({ ...invalid, faults, reasons: [stopped], warnings: [busy] })).toContain(
-      "because it was not measured as planned. Fault 1 was not applied: kv-2 does not start. Look.",
-    );
-  });
-  test("does not let a warning about the machine replace the reason", () => {
+
+  test("blames the machine only if that is the only reason", () => {
+    expect(conclusion({ ...invalid, reasons: [busy] })).toContain("because the machine was too busy to measure it.");
     expect(conclusion({ ...invalid, warnings: [busy] })).toBe(conclusion(invalid));
+    expect(orderedReasons({ ...invalid, reasons: [busy, broken] })).toEqual([broken, busy]);
   });
-  test("names the machine after the reasons that an idle machine would have too", () => {
-    expect(conclusion({ ...invalid, reasons: [busy, broken] })).toContain(
-      "as planned. Worker 1 has no results. Look at its log. The machine was also too busy: worker 0 was held up 2 s.",
-    );
-  });
-  test("blames the machine where that was the only reason", () => {
-    expect(conclusion({ ...invalid, reasons: [busy] })).toContain(
-      "because the machine was too busy to measure it. Worker 0 was held up 2 s. Add CPU.",
-    );
+
+  test("starts with a deleted member or a failed upgrade, which cause the other reasons", () => {
+    const deleted: Reason = { check: "members", text: "Pod kv-1: deleted.", fix: "Delete no pods." };
+    expect(orderedReasons({ ...invalid, reasons: [broken, deleted] })).toEqual([deleted, broken]);
+    const stopped: Reason = { check: "faults", text: "Fault 1 was not applied.", fix: "Look." };
+    const faults = older.faults.map((fault) => ({ ...fault, kind: "upgrade" as const, applied: false }));
+    expect(orderedReasons({ ...invalid, faults, reasons: [broken, stopped] })).toEqual([stopped, broken]);
   });
 });
 
-test("a violation that states its cause is not described again, and hides metrics that it left without a value", () => {
-  const objectives = [
-    { ...late, value: null, reason: "the chain forked" },
-    { ...missed, cause: "the chain forked at height 5" },
-  ];
-  const text = conclusion({ ...summary, verdict: "fail", checkers, objectives });
-  expect(text).toMatch(/^the run failed because the chain forked at height 5\. /);
-  expect(text).not.toContain(violation.description);
+describe("the rows", () => {
+  const rowsOf = (summary: Summary) =>
+    requirementsOf(summary).map(({ name, result, evidence }) => `${result.text} | ${name} | ${evidence}`);
+
+  test("omit an implied objective only if a property says the same", () => {
+    expect(rowsOf({ ...forked, objectives: [implied] })).toEqual([
+      "violated | Members agree | two blocks at height 5",
+      "held | Final blocks stay | 37 blocks were read again",
+    ]);
+    expect(failureAdvice({ ...forked, objectives: [implied] })).toContain("To allow it, add an objective on forks.");
+    expect(rowsOf({ ...forked, objectives: [forks] })).toContain("missed | forks | 3 (wanted: at most 0)");
+    expect(rowsOf({ ...older, objectives: [implied] })).toEqual([`missed | forks | ${implied.reason}`]);
+  });
+
+  test("say why an objective was not measured, and show no value for it", () => {
+    const empty = { ...forks, value: 0, reason: "no block was read" };
+    expect(rowsOf({ ...older, objectives: [unmeasured, empty] })).toEqual([
+      "not measured | failover | no fault was injected (wanted: at most 5 ms)",
+      "not measured | forks | no block was read (wanted: at most 0)",
+    ]);
+  });
+});
+
+describe("the sentence, the rows and the first evidence are together and in this order", () => {
+  const order = /because the chain forked at height 5.*Members agree.*success.{1,2}ratio.*The branches.*aa and bb/s;
+
+  test("at the end of the terminal", () => {
+    const text = renderSummary(forked, { color: false, width: 80 });
+    const end = text.slice(text.indexOf("FAIL:"));
+    expect(end).toMatch(order);
+    expect(end).not.toMatch(/operation|Fault/);
+    expect(text.split("aa and bb")).toHaveLength(2);
+  });
+
+  test("at the start of Markdown and HTML", async () => {
+    for (const text of [renderMarkdown(forked), renderReport({ ...(await analysed()), summary: forked })]) {
+      expect(text.slice(0, text.indexOf("achieved rate"))).toMatch(order);
+      expect(text.split("aa and bb")).toHaveLength(2);
+    }
+  });
+});
+
+test("JUnit has a case for each property, and no such suite for an older run", () => {
+  const allowed: PropertyResult = { ...violated, name: "inclusion", allowed: true };
+  const xml = renderJunit({ ...forked, properties: [violated, unknown, unchecked, held, allowed] });
+  const cases = [...xml.matchAll(/name="([\w-]+): [^"]*" classname="kv properties" time="0"><([\w-]+)/g)];
+  expect(cases.map(([, name, element]) => `${name} ${element}`)).toEqual([
+    "agreement failure",
+    "catch-up failure",
+    "recovery skipped",
+    "retention system-out",
+    "inclusion system-out",
+  ]);
+  expect(xml).toContain("aa and bb</failure>");
+  expect(renderJunit(older)).not.toContain("kv properties");
 });

@@ -116,7 +116,7 @@ describe("a run in which most operations fail", () => {
       expect.objectContaining({ metric: "put.success_ratio", min: 0.5, met: false, implied: true }),
     ]);
     expect(renderSummary(summary, { color: false, width: 200 })).toMatch(
-      /only 0 % of put succeeded; to allow that, add an objective on put\.success_ratio\./,
+      /only 0 % of put succeeded; to allow that, add an objective on put\.success_ratio/,
     );
   });
 });

@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="orrery kv 20260115-120000-ab12" tests="25" failures="1" errors="0" skipped="7" time="12">
+<testsuites name="orrery kv 20260115-120000-ab12" tests="28" failures="1" errors="0" skipped="7" time="12">
 <testsuite name="kv validity" tests="23" failures="0" errors="0" skipped="7" time="12" timestamp="2026-01-15T12:00:00">
 <properties>
+<property name="conclusion" value="The run failed because get.latency.p50 was 2.4 ms (wanted: at most 2 ms)."/>
 <property name="run" value="20260115-120000-ab12"/>
 <property name="verdict" value="fail"/>
 <property name="system" value="kv"/>
@@ -33,6 +34,7 @@
 </testsuite>
 <testsuite name="kv objectives" tests="2" failures="1" errors="0" skipped="0" time="12" timestamp="2026-01-15T12:00:00">
 <properties>
+<property name="conclusion" value="The run failed because get.latency.p50 was 2.4 ms (wanted: at most 2 ms)."/>
 <property name="run" value="20260115-120000-ab12"/>
 <property name="verdict" value="fail"/>
 <property name="system" value="kv"/>
@@ -40,5 +42,17 @@
 </properties>
 <testcase name="success_ratio at least 90 %" classname="kv objectives" time="0"><system-out>measured 100 %</system-out></testcase>
 <testcase name="get.latency.p50 at most 2 ms" classname="kv objectives" time="0"><failure message="measured 2.4 ms" type="orrery">2.4 ms is more than 2 ms</failure></testcase>
+</testsuite>
+<testsuite name="kv properties" tests="3" failures="0" errors="0" skipped="0" time="12" timestamp="2026-01-15T12:00:00">
+<properties>
+<property name="conclusion" value="The run failed because get.latency.p50 was 2.4 ms (wanted: at most 2 ms)."/>
+<property name="run" value="20260115-120000-ab12"/>
+<property name="verdict" value="fail"/>
+<property name="system" value="kv"/>
+<property name="target" value="local"/>
+</properties>
+<testcase name="durability: Acknowledged writes are kept" classname="kv properties" time="0"><system-out>held: 322 of 322 acknowledged writes were read back</system-out></testcase>
+<testcase name="convergence: No member lacks writes that others have" classname="kv properties" time="0"><system-out>held: 322 keys were compared at 3 members</system-out></testcase>
+<testcase name="linearizability: Reads and writes are linearizable" classname="kv properties" time="0"><system-out>held: 878 operations on 878 keys were checked</system-out></testcase>
 </testsuite>
 </testsuites>

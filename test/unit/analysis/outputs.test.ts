@@ -21,6 +21,26 @@ function poisoned(summary: Summary, evil: string): Summary {
     verdict: "fail",
     reasons: [{ check: evil, text: evil, fix: evil }],
     warnings: [{ check: evil, text: evil, fix: evil }],
+    properties: [{ name: evil, checker: evil, title: evil, state: "violated", text: evil }],
+    checkers: [
+      {
+        name: evil,
+        title: evil,
+        text: evil,
+        tables: [],
+        violations: [
+          {
+            kind: evil,
+            property: evil,
+            description: evil,
+            text: evil,
+            at_ms: null,
+            allowed: false,
+            proof: { caption: evil, heads: [evil], rows: [[evil]] },
+          },
+        ],
+      },
+    ],
     checks: [{ check: evil, title: evil, outcome: "failed", text: evil }],
     objectives: [{ metric: evil, kind: "ratio", value: null, met: false, reason: evil }],
     operations: Object.fromEntries(Object.values(summary.operations).map((one) => [evil, one])),
@@ -34,11 +54,11 @@ describe("the Markdown for pull requests", () => {
     await expect(renderMarkdown(summary)).toMatchFileSnapshot("report-fail.golden.md");
   });
 
-  test("of an invalid run says why before anything else, and judges nothing", async () => {
+  test("of an invalid run says why before the details, and judges nothing", async () => {
     const { summary } = await analysed(late);
     const text = renderMarkdown(summary);
     expect(text).toMatch(
-      /^## ⚠️ Invalid: kv\n\nThis run says nothing about the network[^\n]*\n\n- `driver-saturated` Worker 0 sent/,
+      /^## ⚠️ Invalid: kv\n\nThis run says nothing about the network[^\n]*\n\n(\|.*\n)+\n- `driver-saturated` Worker 0 sent/,
     );
     expect(text).toContain("| – met |");
     expect(text).not.toContain("✅ met");
@@ -70,9 +90,9 @@ describe("the JUnit XML", () => {
     const { summary } = await analysed({ objectives: missed });
     const xml = renderJunit(summary);
     await expect(xml).toMatchFileSnapshot("junit-fail.golden.xml");
-    expect(counts(xml)).toHaveLength(2);
+    expect(counts(xml)).toHaveLength(3);
     expect(counts(xml).every(({ said, found }) => said.join() === found.join())).toBe(true);
-    expect(counts(xml).map(({ said }) => said[1])).toEqual([0, 1]);
+    expect(counts(xml).map(({ said }) => said[1])).toEqual([0, 1, 0]);
   });
 
   test("of an invalid run fails the checks and skips the objectives", async () => {

@@ -150,7 +150,7 @@ describe("the report", () => {
   test("says the verdict first, and why", async () => {
     const pass = renderReport(await analysed(outage));
     expect(pass).toMatch(
-      /<header class="verdict pass">[\s\S]*?<\/span> Pass<\/h1>\s*<p class="lead">The leader was killed after 4 s; the network elected a new leader and answered again after/,
+      /<header class="verdict pass">[\s\S]*?<\/span> Pass<\/h1>\s*<p class="lead">\d properties held and 2 objectives were met\.<\/p>/,
     );
     const fail = renderReport(await analysed({ objectives: [{ metric: "get.latency.p50", max: "2ms" }] }));
     expect(fail).toMatch(

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { conclusion } from "../../../analysis/report/conclusion.ts";
+import { failureAdvice } from "../../../analysis/report/advice.ts";
 import type { PodRecord } from "../../../schema/member-pods.ts";
 import { podRecord } from "../../support/conductor-results.ts";
 import { startAtMs } from "../../support/operation-results.ts";
@@ -28,7 +28,7 @@ test("a member that ends by itself fails a run that is good otherwise, and the s
       reason: expect.stringContaining("kv-1: container kv ended: Error, exit code 3, and 1 other exit"),
     },
   ]);
-  expect(conclusion(summary)).toContain("`kubectl logs kv-1 --previous -n orrery-kv` shows");
+  expect(failureAdvice(summary)).toContain("`kubectl logs kv-1 --previous -n orrery-kv` shows");
   expect(summary.members?.changes).toMatchObject([{ pod: "kv-1", by: "itself" }, { by: "itself" }]);
 });
 

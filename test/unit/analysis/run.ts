@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { type Analysis, analyseRun } from "../../../analysis/summary.ts";
 import type { WorkerResult } from "../../../schema/results.ts";
+import type { Summary } from "../../../schema/summary.ts";
 import { makeRunFolder, type RunOptions } from "../../support/results.ts";
 
 /** A short run that is good in every respect: 100 operations a second for 10 s, the leader killed at 4 s. */
@@ -51,6 +52,17 @@ export async function analysed(
   await makeRunFolder(folder, { ...shortRun, ...options });
   await change(folder);
   return analyseRun(folder);
+}
+
+/** Returns the summary of a short run with an outage of 900 ms. It can be called outside of a test. */
+export async function summaryWithOutage(): Promise<Summary> {
+  const folder = await mkdtemp(join(tmpdir(), "orrery-analysis-"));
+  try {
+    await makeRunFolder(folder, { ...shortRun, outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
+    return (await analyseRun(folder)).summary;
+  } finally {
+    await rm(folder, { recursive: true });
+  }
 }
 
 /** Names of the checks that speak against a run, each once. */

@@ -47,6 +47,7 @@ describe("the summary on a terminal", () => {
         run: evil,
         experiment: evil,
         target: evil,
+        properties: [{ name: evil, checker: evil, title: evil, state: "held", text: evil }],
         reasons: [{ check: evil, text: evil, fix: evil }],
         operations: Object.fromEntries(Object.values(summary.operations).map((one) => [evil, one])),
         faults: summary.faults.map((fault) => ({

@@ -1,0 +1,54 @@
+import { faultTraits } from "../../schema/faults.ts";
+import type { ObjectiveResult, Reason, Summary } from "../../schema/summary.ts";
+import { isCountExceeded } from "../objectives.ts";
+import { lowerFirst } from "./format.ts";
+import { firstViolation, repeats } from "./requirements.ts";
+
+/** Kinds of metrics that the drivers time, and that a slow driver can therefore distort. */
+const timedKinds: readonly ObjectiveResult["kind"][] = ["duration", "rate", "ratio"];
+
+/** For a failed run, says whether the machine may be the cause, or where to look next. Empty if there is nothing to say. */
+export function failureAdvice(summary: Summary): string {
+  const { verdict, experiment, run, warnings, objectives, members } = summary;
+  if (verdict !== "fail") return "";
+  if (firstViolation(summary) !== undefined) return `A busy machine cannot cause this.${howToAllow(summary)}`;
+  const exceeded = objectives.filter(isCountExceeded).map(({ metric }) => metric);
+  const crashed = members?.changes.find(({ by }) => by === "itself");
+  if (crashed !== undefined && exceeded.includes("restarts")) {
+    return `\`kubectl logs ${crashed.pod} --previous -n orrery-${experiment}\` shows the last log lines of the program that exited.`;
+  }
+  const unmet = objectives.filter(({ met }) => !met);
+  if (unmet.some(({ metric }) => metric.startsWith("log /"))) {
+    return `\`orrery logs ${experiment}/${run}\` prints the members' logs.`;
+  }
+  if (!unmet.every(({ kind }) => timedKinds.includes(kind))) return "";
+  const busy = warnings.find(({ machine }) => machine);
+  return busy === undefined
+    ? "The machine was not the cause: the drivers kept up."
+    : `The machine may be the cause: ${lowerFirst(busy.text)} Run it again on a less busy machine.`;
+}
+
+/** An implied objective has no row of its own. Its reason is longer than the violation only if an objective can allow the violation. */
+function howToAllow({ objectives, properties = [] }: Summary): string {
+  const metrics = objectives
+    .filter((objective) => properties.some((one) => repeats(objective, one) && objective.reason !== one.text))
+    .map(({ metric }) => metric);
+  return metrics.length === 0 ? "" : ` To allow it, add an objective on ${metrics.join(" and ")}.`;
+}
+
+/**
+ * Returns the reason that an invalid run should be fixed for first. The machine comes last, because the run would be invalid for
+ * any other reason on an idle machine too.
+ */
+export function mainReason({ reasons, faults }: Summary): Reason | undefined {
+  const isStopped = faults.some(({ kind, applied }) => faultTraits[kind].changes === "version" && !applied);
+  // A changed member or a failed upgrade usually causes the other reasons.
+  const changed = reasons.find(({ check }) => check === "members" || (isStopped && check === "faults"));
+  return changed ?? reasons.find(({ machine }) => !machine) ?? reasons[0];
+}
+
+/** Returns the reasons why a run is invalid, the main reason first. */
+export function orderedReasons(summary: Summary): Reason[] {
+  const main = mainReason(summary);
+  return main === undefined ? [] : [main, ...summary.reasons.filter((reason) => reason !== main)];
+}

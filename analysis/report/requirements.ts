@@ -1,0 +1,85 @@
+import type { CheckerResult, ObjectiveResult, PropertyResult, Summary } from "../../schema/summary.ts";
+import { formatBounds, formatMetric } from "./format.ts";
+import type { Result } from "./html.ts";
+
+/** A property or an objective, as one row under the conclusion. */
+export interface Requirement {
+  readonly name: string;
+  readonly result: Result;
+  /** The evidence, the measured value, or the reason why there is none. */
+  readonly evidence: string;
+}
+
+/** Returns one row for each property, then one for each objective that does not repeat a violated property. */
+export function requirementsOf({ properties = [], objectives, valid }: Summary): Requirement[] {
+  const distinct = objectives.filter((objective) => !properties.some((property) => repeats(objective, property)));
+  return [
+    ...properties.map((property) => propertyRow(property, valid)),
+    ...distinct.map((objective) => objectiveRow(objective, valid)),
+  ];
+}
+
+/** True if the objective is implied by the violation that the property already reports. */
+export const repeats = ({ implied, reason }: ObjectiveResult, property: PropertyResult): boolean =>
+  implied === true && isBroken(property) && reason?.startsWith(property.text) === true;
+
+/** True if the property was violated and no objective allows that. */
+export const isBroken = ({ state, allowed }: PropertyResult): boolean => state === "violated" && !allowed;
+
+function propertyRow({ title, state, text, allowed }: PropertyResult, isValid: boolean): Requirement {
+  const results: Record<PropertyResult["state"], Result> = {
+    held: { state: isValid ? "good" : "open", text: "held" },
+    violated: allowed ? { state: "doubt", text: "violated" } : { state: "bad", text: "violated" },
+    unknown: { state: "doubt", text: "unknown" },
+    "not-checked": { state: "open", text: "not checked" },
+  };
+  return { name: title, result: results[state], evidence: allowed ? `${text} (allowed by an objective)` : text };
+}
+
+function objectiveRow(objective: ObjectiveResult, isValid: boolean): Requirement {
+  const { metric, met, implied, reason = "the run gave no value" } = objective;
+  const value = measuredValue(objective);
+  const text = met ? "met" : value === undefined ? "not measured" : "missed";
+  return {
+    name: metric,
+    result: { state: isValid ? (met ? "good" : "bad") : "open", text },
+    evidence: implied ? reason : `${value ?? reason} (wanted: ${formatBounds(objective)})`,
+  };
+}
+
+/**
+ * Returns the formatted value of an objective, or undefined if it was not measured. A value within the bounds of an objective
+ * that is not met has no observations behind it, such as 0 lost writes when no write was acknowledged.
+ */
+export function measuredValue({
+  kind,
+  value,
+  met,
+  min = -Infinity,
+  max = Infinity,
+}: ObjectiveResult): string | undefined {
+  if (value === null || (!met && min <= value && value <= max)) return undefined;
+  return formatMetric(kind, value);
+}
+
+type Violation = CheckerResult["violations"][number];
+
+/** Returns the first violation that fails the run, and its checker. A stored verdict other than fail has none. */
+export function firstViolation({
+  verdict,
+  checkers = [],
+}: Summary): { checker: CheckerResult; violation: Violation } | undefined {
+  if (verdict !== "fail") return undefined;
+  return checkers
+    .flatMap((checker) => checker.violations.map((violation) => ({ checker, violation })))
+    .find(({ violation }) => !violation.allowed);
+}
+
+/** Names what kept a run from passing, for lists of runs: failed validity checks, or unmet objectives and violated properties. */
+export function namesAgainst(summary: Pick<Summary, "valid" | "reasons" | "objectives" | "properties">): string[] {
+  const { valid, reasons, objectives, properties = [] } = summary;
+  if (!valid) return [...new Set(reasons.map(({ check }) => check))];
+  const unmet = objectives.filter(({ met }) => !met);
+  const violated = properties.filter((one) => isBroken(one) && !unmet.some((objective) => repeats(objective, one)));
+  return [...new Set([...violated.map(({ name }) => name), ...unmet.map(({ metric }) => metric)])];
+}
