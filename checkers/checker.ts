@@ -178,13 +178,13 @@ export interface BuiltInChecker<Observations = unknown>
   /** The tables that recorders deliver as `workers/<i>/<name>.parquet`, for `orrery sql`. */
   readonly tables?: Readonly<Record<string, ResultTable>>;
   record?(worker: DriverWorker): Awaitable<BuiltInRecorder | undefined>;
-  /** For a checker whose judgement has `progress`: the name of the search's finding, and the metric that bounds a stall. */
+  /** For a checker that watches the recovery beyond the load. The fault search then needs less load after its last fault. */
   readonly stall?: {
-    readonly finding: string;
-    readonly metric: string;
     /** Returns how long the recorder waits for progress after the load. */
     waitMs(experiment: Experiment, system: AnySystem): number;
   };
+  /** A run of a fault search is inconclusive if a property of this checker was not checked, unless it is waived. */
+  readonly isRequiredBySearch?: true;
   /** Reads the observations of one worker from its files. */
   read?(files: WorkerFiles): Promise<Observations>;
   /** Returns undefined if the run has nothing to check. */
@@ -262,8 +262,6 @@ export interface BuiltInJudgement extends Judgement {
   explain?(metric: string): string | undefined;
   /** The number of events that percentiles are taken over, by the subject of the metric. */
   readonly samples?: Readonly<Record<string, number>>;
-  /** When the network made progress, and until when it was watched. `text` completes "... for 20 s". */
-  readonly progress?: { readonly timesMs: readonly number[]; readonly untilMs: number; readonly text: string };
   /** Adds the checker's own fields to summary.json. */
   amend?(summary: Summary): Summary;
 }

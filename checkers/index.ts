@@ -5,9 +5,17 @@ import { delivery } from "./delivery/checker.ts";
 import { durability } from "./durability/checker.ts";
 import { linearizability } from "./linearizability/checker.ts";
 import { replication } from "./replication/checker.ts";
+import { serviceRecovery } from "./service-recovery/checker.ts";
 
 /** The checkers that come with Orrery, in the order in which they record and are reported. */
-export const builtInCheckers: readonly BuiltInChecker[] = [chain, durability, linearizability, replication, delivery];
+export const builtInCheckers: readonly BuiltInChecker[] = [
+  chain,
+  durability,
+  linearizability,
+  replication,
+  delivery,
+  serviceRecovery,
+];
 
 /** The fields with which the definition of a system selects and configures these checkers. */
 export interface CheckedSystem {

@@ -1,4 +1,4 @@
-import type { Seen } from "../../schema/study/break.ts";
+import { type Seen, tookEffect } from "../../schema/study/break.ts";
 import { median } from "../metrics/numbers.ts";
 import { type Schedule, scheduleText, type TimedFault } from "./schedule.ts";
 
@@ -92,7 +92,7 @@ export const isSame = (one: Schedule, other: Schedule): boolean =>
   one === other || scheduleText(one) === scheduleText(other);
 
 /** A schedule holds only where all of its faults acted. */
-const tellsAll = ({ seen }: Tried): boolean => seen.tells && seen.faults.every(({ atMs }) => atMs !== null);
+const tellsAll = ({ seen }: Tried): boolean => seen.tells && seen.faults.every(tookEffect);
 
 export const breaks = ({ seen }: Pick<Tried, "seen">, what: string): boolean =>
   seen.broken.some((broken) => broken.what === what);

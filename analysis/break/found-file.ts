@@ -1,10 +1,10 @@
-import { isMap } from "yaml";
+import { isCollection } from "yaml";
 import { readDocuments } from "../../schema/documents.ts";
 import type { Found } from "../../schema/study/record.ts";
 import { shareText, wordsOf } from "./words.ts";
 
 /** Sections that say nothing when they are empty. */
-const optional = ["observe", "actions"];
+const optional = ["observe", "actions", "objectives"];
 
 /**
  * The experiment that shows a finding, as somebody would have written it.
@@ -18,7 +18,7 @@ export function foundFile(source: string, { what, text, ...counted }: Omit<Found
   const { tree } = document;
   for (const section of optional) {
     const value = tree.get(section, true);
-    if (tree.has(section) && (!isMap(value) || value.items.length === 0)) tree.delete(section);
+    if (tree.has(section) && (!isCollection(value) || value.items.length === 0)) tree.delete(section);
   }
   for (const field of ["prepareFor", "stopOnViolation"]) tree.delete(field);
   const lines = [`${wordsOf(what)} ${shareText(counted)}: ${text}.`, `Found by \`orrery study ${study}\`.`];

@@ -6,9 +6,9 @@ import { faultTraits, memberFaultKinds } from "../../schema/faults.ts";
 import { yamlText } from "../../schema/fix-text.ts";
 import { parseMetric } from "../../schema/metrics.ts";
 import type { Objective } from "../../schema/objectives.ts";
-import { type FaultChoice, stallOf } from "../../schema/study/fault-choices.ts";
+import type { FaultSearchRange } from "../../schema/study/load.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { type Frame, type Schedule, seconds } from "./schedule.ts";
+import { type Frame, seconds } from "./schedule.ts";
 import { fileName } from "./seen.ts";
 
 /** An objective as an experiment has it. */
@@ -26,15 +26,19 @@ function objectiveOf(
 
 const lateKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
 
-const kindsIn = ({ network }: Experiment) => violationKinds(checkersOf(systemOf(network)));
+/** Without this objective, a run in which most requests fell into a fault would fail. */
+const anySuccessRatio: WrittenObjective = { metric: "success_ratio", min: 0 };
+
+/** The lowest `recover` that an experiment accepts. The search's default comes from a checker, and can be shorter. */
+const shortestRecoverMs = 5_000;
 
 /**
  * The experiment in which faults are tried: with the objectives that faults alone may not make it miss. Times, rates and shares of
  * successes are left out, since a fault slows every network.
  */
-export function frameOf(experiment: Experiment, choices: readonly FaultChoice[] = []): Frame {
+export function frameOf(experiment: Experiment, search?: Pick<FaultSearchRange, "choices" | "recover">): Frame {
   const { arrival, phases } = experiment.workload;
-  const objectives = objectivesOf(experiment);
+  const { choices = [], recover } = search ?? {};
   const load =
     "users" in arrival
       ? { path: "workload.arrival.users", amount: arrival.users, unit: "" }
@@ -49,7 +53,8 @@ export function frameOf(experiment: Experiment, choices: readonly FaultChoice[] 
       ...(experiment.actions.length > 0 && { actions: "[]" }),
       observe: "{}",
       stopOnViolation: "true",
-      objectives: listText(objectives),
+      ...(recover !== undefined && { recover: `${Math.max(recover, shortestRecoverMs) / 1000}s` }),
+      objectives: listText([...objectivesOf(experiment).map(writtenObjective), anySuccessRatio]),
     },
     ...(load && { load }),
     ...fewerMembers(experiment),
@@ -78,17 +83,10 @@ function fewerMembers(experiment: Experiment): Pick<Frame, "smaller"> {
 const listText = (items: readonly WrittenObjective[]): string =>
   items.length === 0 ? "[]" : items.map((item) => `- ${yamlText(item)}\n`).join("");
 
-function objectivesOf(experiment: Experiment): WrittenObjective[] {
-  const kinds = [...kindsIn(experiment).values()];
+function objectivesOf(experiment: Experiment): Objective[] {
   const isStrict = (metric: string): boolean =>
     strictViolationOf(metric, checkersOf(systemOf(experiment.network))) !== undefined;
-  const own = experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || isStrict(metric));
-  // With these objectives, a run is invalid if it could not have detected the violation.
-  const usual = kinds.flatMap(({ metric, ...kind }) =>
-    kind.strict || metric === undefined ? [] : [objectiveOf({ ...kind, metric }, experiment)],
-  );
-  const missing = usual.filter(({ metric }) => own.every((objective) => objective.metric !== metric));
-  return [...own.map(writtenObjective), ...missing.filter((objective) => isJudged(experiment, objective))];
+  return experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || isStrict(metric));
 }
 
 /** Bounds of counts and values are written as they are resolved. */
@@ -99,27 +97,12 @@ function writtenObjective({ metric, min, max, ...source }: Objective): WrittenOb
   return { ...judged, ...(min === undefined ? {} : { min }), ...(max === undefined ? {} : { max }) };
 }
 
-function isJudged(experiment: Experiment, { metric, max }: WrittenObjective): boolean {
-  const objectives = [{ metric: String(metric), kind: "count" as const, max: Number(max) }];
-  return crossFieldProblems({ ...experiment, objectives } as Experiment).every(
-    ({ path }) => !path.startsWith("objectives"),
-  );
-}
-
-/** The objectives of the experiment that shows a finding: the one that it misses. */
-export function objectivesFor(what: string, experiment: Experiment, limitMs: number): string {
-  const own = objectivesOf(experiment).find(
-    ({ metric, promql, log }) => fileName(String(promql ?? log ?? metric)) === what,
-  );
-  const stall = stallOf(experiment);
-  const halt = { metric: what === stall?.finding ? stall.metric : "halt", max: seconds(limitMs) };
-  const kind = what === "crash" ? { metric: "restarts", max: 0 } : kindsIn(experiment).get(what);
-  return listText([
-    kind?.metric === undefined ? (own ?? halt) : objectiveOf({ ...kind, metric: kind.metric }, experiment),
-  ]);
-}
-
-/** Longest time without a write that faults excuse: as long as they last, and the time to recover. */
-export function longestHaltMs({ faults, measureMs }: Schedule): number {
-  return measureMs - (faults[0]?.atMs ?? 0);
+/** Returns the objectives of the experiment that reproduces a finding: the one that it misses, if the finding has a metric. */
+export function objectivesFor(what: string, experiment: Experiment): string {
+  const kinds = violationKinds(checkersOf(systemOf(experiment.network)));
+  const kind = what === "crash" ? { metric: "restarts", max: 0 } : kinds.get(what);
+  const name = fileName(kind?.metric ?? what);
+  const own = objectivesOf(experiment).filter(({ metric }) => fileName(metric) === name);
+  if (own.length > 0 || kind?.metric === undefined) return listText(own.map(writtenObjective));
+  return listText([objectiveOf({ ...kind, metric: kind.metric }, experiment)]);
 }

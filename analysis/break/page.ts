@@ -1,3 +1,4 @@
+import { survived } from "../../schema/study/break.ts";
 import type { Found, StudyRecord } from "../../schema/study/record.ts";
 import type { Summary } from "../../schema/summary.ts";
 import type { Section } from "../report/document.ts";
@@ -5,7 +6,7 @@ import { plural } from "../report/format.ts";
 import { type Html, html, matrix, nothing, table } from "../report/html.ts";
 import { timeline } from "./timeline.ts";
 import { ruledOutText, triedFaults, triedPairs } from "./tried.ts";
-import { confidenceText, shareText, wordsOf } from "./words.ts";
+import { confidenceText, inconclusiveText, shareText, wordsOf } from "./words.ts";
 
 /**
  * The parts of a study's page that a search for faults has: what it found, and what it tried.
@@ -31,15 +32,15 @@ ${summary === undefined ? nothing : timeline(summary, `timeline-${one.what}`)}`;
     {
       id: "found",
       title: "Found",
-      content: found.length === 0 ? html`<p>Nothing broke the network.</p>` : html`${found.map(finding)}`,
+      content: found.length === 0 ? html`<p>No finding.</p>` : html`${found.map(finding)}`,
     },
     {
       id: "tried",
       title: "Tried",
       content: html`${table(
-        `How often each fault was injected in conclusive runs. ${confidenceText}`,
-        ["fault", "injected:", "nothing broke:", "ruled out"],
-        triedFaults(record).map((fault) => [fault.name, fault.acted, fault.held, ruledOutText(fault)]),
+        `How often each fault took effect in conclusive runs. ${confidenceText}`,
+        ["fault", "injected:", "runs survived:", "runs with a finding:", "ruled out"],
+        triedFaults(record).map((fault) => [fault.name, fault.acted, fault.survived, fault.broke, ruledOutText(fault)]),
       )}
 ${
   kinds.length === 0
@@ -56,11 +57,11 @@ ${
       content: table(
         `${plural(record.runs.length, "run")} in chronological order`,
         ["run", "faults:", "broke"],
-        record.runs.map(({ run, seen, against }) => [
-          html`<a href="${linkTo(run)}">${run}</a>`,
-          seen?.faults.length ?? 0,
-          seen?.broken.map(({ what }) => wordsOf(what)).join(", ") ||
-            (seen?.tells === true ? "nothing" : `inconclusive (${against.join(", ")})`),
+        record.runs.map((one) => [
+          html`<a href="${linkTo(one.run)}">${one.run}</a>`,
+          one.seen?.faults.length ?? 0,
+          one.seen?.broken.map(({ what }) => wordsOf(what)).join(", ") ||
+            (survived(one.seen) ? "nothing" : inconclusiveText(one)),
         ]),
       ),
     },

@@ -47,8 +47,8 @@ const missed = 0.05;
 const mostTimes = 6;
 const longestMs = 150_000;
 const weakLoad = 0.25;
-/** Findings that need no long time after the faults, and how long they get. */
-const showsAtOnce = (what: string): boolean => what === "crash" || violationKinds().has(what);
+/** Crashes and violations that a metric counts need only `soonMs` of load after the faults. A missing recovery has no metric. */
+const showsAtOnce = (what: string): boolean => what === "crash" || violationKinds().get(what)?.metric !== undefined;
 const soonMs = 5_000;
 
 /** The search for the cause of one finding. */

@@ -1,27 +1,34 @@
-import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import { type Seen, survived, tookEffect } from "../../schema/study/break.ts";
+import type { StudyRecord } from "../../schema/study/record.ts";
 import { formatRatio } from "../report/format.ts";
 
-/** A kind of fault with those whom it hit, and what its runs rule out. */
+/** A kind of fault with its target, and the results of its runs. */
 export interface TriedFault {
   readonly name: string;
-  /** Times that it was proved to have acted. */
+  /** The number of times that the fault took effect in runs that are conclusive or have a finding. */
   readonly acted: number;
-  /** Times that it did so in runs in which nothing broke. */
-  readonly held: number;
+  /** The number of runs with the fault that the network survived. */
+  readonly survived: number;
+  /** The number of runs with the fault that had a finding. */
+  readonly broke: number;
 }
 
-/** All faults, the most frequent first; one that was never proved to act, or only in runs that tell nothing, has no counts. */
+const nameOf = ({ kind, whom }: Seen["faults"][number]): string => `${kind} ${whom}`;
+
+/** Lists all faults of a search, the most frequent first. */
 export function triedFaults({ runs }: Pick<StudyRecord, "runs">): TriedFault[] {
-  const tried = new Map<string, TriedFault>();
-  for (const { seen } of runs) {
-    for (const fault of seen?.faults ?? []) {
-      const name = `${fault.kind} ${fault.whom}`;
-      const { acted, held } = tried.get(name) ?? { acted: 0, held: 0 };
-      const counts = actedIn(seen).includes(fault) ? 1 : 0;
-      tried.set(name, { name, acted: acted + counts, held: held + (seen?.broken.length === 0 ? counts : 0) });
-    }
-  }
-  return [...tried.values()].sort((a, b) => b.acted - a.acted);
+  const results = runs.flatMap(({ seen }) => seen ?? []);
+  const names = new Set(results.flatMap(({ faults }) => faults.map(nameOf)));
+  const tried = [...names].map((name) => {
+    const own = results.filter(({ faults }) => faults.some((fault) => nameOf(fault) === name && tookEffect(fault)));
+    return {
+      name,
+      acted: own.flatMap(actedIn).filter((fault) => nameOf(fault) === name).length,
+      survived: own.filter(survived).length,
+      broke: own.filter(({ broken }) => broken.length > 0).length,
+    };
+  });
+  return tried.sort((a, b) => b.acted - a.acted);
 }
 
 /** Counts pairs of faults in a row by their kinds: `kill, pause`. */
@@ -37,12 +44,17 @@ export function triedPairs({ runs }: Pick<StudyRecord, "runs">): ReadonlyMap<str
   return pairs;
 }
 
-const actedIn = (seen: StudyRun["seen"]) =>
-  seen?.tells === true ? seen.faults.filter(({ atMs }) => atMs !== null) : [];
+const actedIn = (seen: Seen | undefined) =>
+  seen !== undefined && (seen.tells || seen.broken.length > 0) ? seen.faults.filter(tookEffect) : [];
 
-/** The highest share of cases in which a fault can break the network though it never did, with 95 % confidence. */
-export const ruledOut = (held: number): number => 1 - 0.05 ** (1 / held);
+/**
+ * Returns the upper 95 % bound of the share of runs that fail, if none of `runs` did. A run is one trial, because its faults share the
+ * state of the network and the checks after the load.
+ */
+export const ruledOut = (runs: number): number => 1 - 0.05 ** (1 / runs);
 
-/** `failure in over 3 % of cases`: what can no longer be. */
-export const ruledOutText = ({ held }: Pick<TriedFault, "held">): string =>
-  held === 0 ? "nothing" : `failure in over ${formatRatio(ruledOut(held), 0)} of cases`;
+/** Returns `failure in over 3 % of runs`. The bound is valid only for a fault without a failed run. */
+export const ruledOutText = (fault: TriedFault): string =>
+  fault.survived === 0 || fault.broke > 0
+    ? "nothing"
+    : `failure in over ${formatRatio(ruledOut(fault.survived), 0)} of runs`;

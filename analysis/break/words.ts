@@ -1,8 +1,9 @@
-import type { Found, StudyRecord } from "../../schema/study/record.ts";
+import { survived } from "../../schema/study/break.ts";
+import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
 import { ruledOutText, triedFaults, triedPairs } from "./tried.ts";
 
-export const confidenceText = "Failure rates are ruled out with 95 % confidence.";
+export const confidenceText = "Failure rates are ruled out with 95 % confidence; each run is one trial.";
 
 /** `lost-writes` becomes `Lost writes`. */
 export const wordsOf = (what: string): string => (what.charAt(0).toUpperCase() + what.slice(1)).replaceAll("-", " ");
@@ -15,8 +16,20 @@ export function searchLead(record: StudyRecord): string {
   const inconclusive = runs.filter(({ seen }) => seen?.tells !== true && (seen?.broken.length ?? 0) === 0).length;
   const invalid = inconclusive === 0 ? "" : `; ${inconclusive} inconclusive`;
   const effort = `${plural(acted, "fault")} in ${plural(runs.length, "run")}${invalid}`;
-  if (found.length === 0) return `Nothing broke it: ${effort}.`;
-  return `${found.map(({ what }) => wordsOf(what)).join(", ")}: ${effort}.`;
+  if (found.length > 0) return `${found.map(({ what }) => wordsOf(what)).join(", ")}: ${effort}.`;
+  const [first, ...others] = runs.map(({ seen }) => seen).filter(survived);
+  if (first === undefined)
+    return `No result: no fault took effect in a conclusive run (${plural(runs.length, "run")}${invalid}).`;
+  const unchecked = first.notChecked?.filter((name) => others.every((seen) => seen?.notChecked?.includes(name))) ?? [];
+  return `Nothing broke it: ${effort}.${unchecked.length === 0 ? "" : ` Not checked: ${unchecked.join(", ")}.`}`;
+}
+
+/** Explains why a run without a finding is no evidence for the network. */
+export function inconclusiveText({ seen, against, objectives }: StudyRun): string {
+  if (seen?.tells === true) return seen.faults.length === 0 ? "held without faults" : "no fault took effect";
+  const missed = objectives.filter(({ met }) => !met).map(({ metric }) => `${metric} missed`);
+  const unchecked = seen?.notChecked?.map((name) => `${name} not checked`) ?? [];
+  return `inconclusive (${[...against, ...missed, ...unchecked].join(", ") || "incomplete evidence"})`;
 }
 
 /** `in 7 of 8 runs` */

@@ -1,6 +1,6 @@
 import type { Objective } from "../../schema/objectives.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { WholeRun } from "../measured-run.ts";
+import type { MeasuredRun, WholeRun } from "../measured-run.ts";
 import { latencyMetric } from "../metrics/measured.ts";
 import { judgeObjectives } from "../objectives.ts";
 import { formatRatio } from "../report/format.ts";
@@ -54,7 +54,7 @@ function shortagesOf({ result }: WorkerData): Shortages {
 }
 
 /** True when drivers or their nodes were short of CPU in at least half of a stretch; ms since 1970. */
-export function wasShortOfCpu({ workers, startAtMs }: WholeRun, fromMs: number, toMs: number): boolean {
+export function wasShortOfCpu({ workers, startAtMs }: MeasuredRun, fromMs: number, toMs: number): boolean {
   const seconds = workers.flatMap((worker) =>
     [...shortagesOf(worker)].filter(([at]) => at * 1000 >= fromMs - startAtMs - 1000 && at * 1000 < toMs - startAtMs),
   );

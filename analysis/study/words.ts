@@ -1,6 +1,8 @@
+import { survived } from "../../schema/study/break.ts";
 import { type SearchRange, searchRange } from "../../schema/study/quantities.ts";
 import {
   combinationsOf,
+  failuresOf,
   isAt,
   type Settings,
   type StudyRecord,
@@ -46,9 +48,9 @@ function limitOf({ find }: StudyRecord, runs: readonly StudyRun[]): Limit | unde
   const [first] = runs
     .filter((run) => run.verdict !== "pass" && placeOf(run) >= result.low)
     .sort((a, b) => placeOf(a) - placeOf(b) || Number(a.verdict === "invalid") - Number(b.verdict === "invalid"));
-  const missed = first?.objectives.filter(({ met }) => !met).map(({ metric }) => metric) ?? [];
+  const failed = first === undefined ? [] : failuresOf(first);
   const invalid = first?.verdict === "invalid";
-  return { ...result, text: limitText(result, range), broke: invalid ? first.against : missed, invalid };
+  return { ...result, text: limitText(result, range), broke: invalid ? first.against : failed, invalid };
 }
 
 function limitText({ state, low, high }: SearchResult, { from, to, text }: SearchRange): string {
@@ -85,10 +87,10 @@ export function studyOutcome(record: StudyRecord): StudyOutcome {
   return record.runs.some(({ verdict }) => verdict === "fail") ? "fail" : "pass";
 }
 
-/** A search for faults: `pass` when nothing broke, and some run could have shown it. */
+/** A fault search passes only if it has no finding and the network survived a fault. */
 function searchOutcome({ found = [], runs }: StudyRecord): StudyOutcome {
   if (found.length > 0) return "fail";
-  return runs.some(({ seen }) => seen?.tells) ? "pass" : "invalid";
+  return runs.some(({ seen }) => survived(seen)) ? "pass" : "invalid";
 }
 
 /** The result of a study in a sentence. */

@@ -78,7 +78,6 @@ export const chain: BuiltInChecker<Observed | null> = {
   },
   tables: chainTables,
   stall: {
-    ...{ finding: "stalled-chain", metric: "finality_gap" },
     waitMs: ({ network }, system) => system.finality?.(network).settle ?? defaultSettleMs,
   },
   whyNotCompared: ({ definition }) =>

@@ -79,13 +79,6 @@ export function judge({ experiment, observations, ...rest }: Run, settings: Chai
   return {
     ...worded,
     ...{ coverage: `${settings.isLog ? inLogTerms(coverage) : coverage}.`, samples: transactions.samples },
-    ...((settings.operations.length > 0 || finals.steps.length > 1) && {
-      progress: {
-        timesMs: finals.steps.map(({ atMs }) => atMs),
-        untilMs: run.all.endMs,
-        text: settings.isLog ? "no entry was appended" : "no block became final",
-      },
-    }),
     explain: (metric) => {
       if (/_(transactions|entries)$/.test(metric) && transactions.acknowledged === 0)
         return "no transaction was acknowledged";

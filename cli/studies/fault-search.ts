@@ -2,14 +2,14 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { SearchPlan } from "../../analysis/break/explore.ts";
 import { foundFile } from "../../analysis/break/found-file.ts";
-import { frameOf, longestHaltMs, objectivesFor } from "../../analysis/break/frame.ts";
+import { frameOf, objectivesFor } from "../../analysis/break/frame.ts";
 import { type Frame, faultsText, settingsOf, writtenFault } from "../../analysis/break/schedule.ts";
 import { FaultSearch } from "../../analysis/break/search.ts";
 import type { Finding } from "../../analysis/break/shorten.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { defaultRecoverMs } from "../../schema/study/break.ts";
-import { allows, stallOf } from "../../schema/study/fault-choices.ts";
+import { allows, recoveryWaitMs } from "../../schema/study/fault-choices.ts";
 import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { formatSeconds } from "../terminal/console.ts";
@@ -22,7 +22,7 @@ export const searchesFaults = (study: LoadedStudy): study is FaultStudy => study
 
 /** A checker that waits for progress after the load, and stops waiting when it sees some, saves that much load after the last fault. */
 const loadAfterMs = ({ recover }: FaultSearchRange, experiment: Experiment): number =>
-  Math.max(Math.min(recover, defaultRecoverMs), recover - (stallOf(experiment)?.waitMs ?? 0));
+  Math.max(Math.min(recover, defaultRecoverMs), recover - (recoveryWaitMs(experiment) ?? 0));
 
 /** The search that a record has come to. */
 export function searchOf({ break: range, seed, base }: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
@@ -75,7 +75,7 @@ export async function runSearch(
   const runs = new RecordedRuns(study, begun, means);
   await runs.takeUp();
   const search = searchOf(study, runs.record);
-  const frame = frameOf(study.base.experiment, study.break.choices);
+  const frame = frameOf(study.base.experiment, study.break);
   for (let next = search.next; next !== undefined; next = search.next) {
     if (performance.now() + next.measureMs + search.experience.besideLoadMs > endMs) {
       means.console.info("the time budget is used up; run the same command to continue");
@@ -100,12 +100,8 @@ async function write(
   frame: Frame,
   { folder, file }: { readonly folder: string; readonly file: string },
 ): Promise<Found> {
-  const { experiment } = study.base;
-  const haltMs = longestHaltMs(schedule) + study.break.recover - loadAfterMs(study.break, experiment);
-  const isHalt = what === "no-recovery" || what === stallOf(experiment)?.finding;
-  const settings = settingsOf(isHalt ? { ...schedule, measureMs: schedule.measureMs + haltMs } : schedule, frame);
-  const objectives = objectivesFor(what, experiment, haltMs);
-  const { source } = await study.experimentWith({ ...settings, objectives });
+  const objectives = objectivesFor(what, study.base.experiment);
+  const { source } = await study.experimentWith({ ...settingsOf(schedule, frame), objectives });
   const found = { what, text, run, faults: faultsText(schedule), broke: counted.broke, of: counted.of };
   const path = join(folder, `${what}.yaml`);
   await mkdir(folder, { recursive: true });

@@ -1,4 +1,6 @@
+import { inconclusiveText } from "../../analysis/break/words.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import { survived } from "../../schema/study/break.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import { failuresOf, type Settings, type StudyRecord, type StudyRun, settingsText } from "../../schema/study/record.ts";
 import { newRunId } from "../stages/request.ts";
@@ -82,7 +84,7 @@ function resultText(made: StudyRun): string {
   const { run, verdict, against, seen } = made;
   const broken = seen?.broken.map(({ what }) => what.replaceAll("-", " "));
   if (broken !== undefined && broken.length > 0) return `${run} broke it: ${broken.join(", ")}`;
-  if (seen?.tells === true) return `${run} held`;
+  if (seen !== undefined) return `${run} ${survived(seen) ? "held" : inconclusiveText(made)}`;
   const why = verdict === "invalid" ? against : failuresOf(made);
   return `${run} ${verdict}${why.length === 0 ? "" : `: ${why.join(", ")}`}`;
 }

@@ -101,7 +101,6 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     { summary, analysis }: RunOutcome,
     cost: Pick<StudyRun, "tookMs" | "deployed">,
   ): StudyRun {
-    const { break: range } = this.#study;
     const kinds = violations(summary).map(({ what }) => what);
     const endpoints = analysis.data.spec?.endpoints ?? [];
     const count = endpoints.filter(isTwin).length / 2;
@@ -114,7 +113,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       ...cost,
       ...(kinds.length > 0 && { violations: kinds }),
       ...(count > 0 && { twins: { count, share: twinShare(endpoints) } }),
-      ...(range && { seen: seenIn(analysis, range.recover) }),
+      ...(this.#study.break && { seen: seenIn(analysis) }),
       record: recordOf(analysis).record,
     };
   }

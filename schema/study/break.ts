@@ -23,7 +23,7 @@ export const breakSchema = z.strictObject({
     .optional()
     .meta({
       description:
-        "The network must be serving again within this time after the last fault ends. Default: 15s, or `chain.settle` for a blockchain.",
+        "The network must be serving again within this time after the last fault ends. Default: the experiment's `recover`; without it, 15s, or `chain.settle` for a blockchain.",
       examples: ["15s"],
     }),
 });
@@ -49,6 +49,8 @@ const actedSchema = z.strictObject({
   pods: z.array(z.string()).optional(),
   /** Null where it did not act, or was not proved. */
   atMs: z.number().nullable(),
+  /** The fault acted, but a validity check doubts that it had the requested effect. */
+  isUnproved: z.literal(true).optional(),
   /** When members and links were as before; null where that was not seen. */
   backMs: z.number().nullable(),
   /** How long crashed members were kept down. */
@@ -59,9 +61,18 @@ const actedSchema = z.strictObject({
 
 /** The result of one run, as a search for faults uses it. */
 export const seenSchema = z.strictObject({
-  /** False for runs that say nothing, such as those of a machine without free CPU. What is in `broken` holds all the same. */
+  /** False if the run is inconclusive, for example because a property is unknown. The findings in `broken` count in any case. */
   tells: z.boolean(),
   broken: z.array(brokenSchema),
+  /** The properties that are waived, or that the experiment cannot show. */
+  notChecked: z.array(z.string()).optional(),
   faults: z.array(actedSchema),
 });
 export type Seen = z.output<typeof seenSchema>;
+
+/** Returns true if a fault of a run was proved to have taken effect. */
+export const tookEffect = ({ atMs, isUnproved }: Seen["faults"][number]): boolean => atMs !== null && !isUnproved;
+
+/** Returns true if a run is evidence for the network: it is conclusive, has no finding, and a fault took effect in it. */
+export const survived = (seen: Seen | undefined): boolean =>
+  seen?.tells === true && seen.broken.length === 0 && seen.faults.some(tookEffect);

@@ -188,9 +188,10 @@ function rolesOf(network: Experiment["network"], system: AnySystem): string[] {
   return system.roles.filter((role) => (holders[role] ?? 0) > 0);
 }
 
-/** Returns how the search detects that a network makes no progress, if one of its checkers observes progress. */
-export function stallOf(experiment: Experiment) {
+/** Returns how long a checker waits for the network to recover after the load, if one does. */
+export function recoveryWaitMs(experiment: Experiment): number | undefined {
   const system = systemOf(experiment.network);
-  const [stall] = checkersOf(system).flatMap((checker) => checker.stall ?? []);
-  return stall && { ...stall, waitMs: stall.waitMs(experiment, system) };
+  return checkersOf(system)
+    .find(({ stall }) => stall)
+    ?.stall?.waitMs(experiment, system);
 }

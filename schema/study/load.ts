@@ -13,7 +13,7 @@ import { readTextFile } from "../text-file.ts";
 import { decodeText } from "../yaml-text.ts";
 import { type Path, parseOptions, problemsOf } from "../zod-issues.ts";
 import { type Break, defaultRecoverMs } from "./break.ts";
-import { type FaultChoice, faultChoices, stallOf } from "./fault-choices.ts";
+import { type FaultChoice, faultChoices, recoveryWaitMs } from "./fault-choices.ts";
 import { type SearchRange, searchRange } from "./quantities.ts";
 import { combinationsOf, type Settings, settingsText } from "./record.ts";
 import { type Study, studySchema } from "./study.ts";
@@ -115,7 +115,7 @@ function faultsToTry(
   document: YamlDocument,
 ): FaultSearchRange {
   try {
-    const recover = range.recover ?? stallOf(base.experiment)?.waitMs ?? defaultRecoverMs;
+    const recover = range.recover ?? base.experiment.recover ?? recoveryWaitMs(base.experiment) ?? defaultRecoverMs;
     return { ...range, recover, choices: faultChoices(base.experiment, kinds) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "vitest";
-import { frameOf, objectivesFor } from "../../../analysis/break/frame.ts";
+import { objectivesFor } from "../../../analysis/break/frame.ts";
 import { seenIn } from "../../../analysis/break/seen.ts";
 import { renderMarkdown } from "../../../analysis/report/markdown.ts";
 import { renderReport } from "../../../analysis/report/page.ts";
@@ -64,10 +64,9 @@ test("a violation fails the run without an objective, and appears in every repor
     expect(text).toMatch(/17.*aa and (<|&lt;)bb/);
   }
   expect(renderReport(analysis)).not.toContain("<bb>");
-  expect(seenIn(analysis, 5_000).broken).toEqual([{ what: "fork", atMs: 4_100, text: "two blocks at height 17" }]);
+  expect(seenIn(analysis).broken).toEqual([{ what: "fork", atMs: 4_100, text: "two blocks at height 17" }]);
   if (whole === null) throw new Error("the results are damaged");
-  expect(objectivesFor("fork", whole.experiment, 0)).toBe("- {metric: forks, max: 0}\n");
-  expect(frameOf(whole.experiment).settings.objectives).toContain("{metric: forks, max: 0}");
+  expect(objectivesFor("fork", whole.experiment)).toBe("- {metric: forks, max: 0}\n");
 });
 
 test("a violation fails a run that a busy machine would make invalid", async () => {

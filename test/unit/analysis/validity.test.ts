@@ -7,6 +7,7 @@ import { fixes as durabilityFixes } from "../../../checkers/durability/validity.
 import { builtInCheckers } from "../../../checkers/index.ts";
 import { fixes as historyFixes } from "../../../checkers/linearizability/judge.ts";
 import { fixes as replicationFixes } from "../../../checkers/replication/validity.ts";
+import { fixes as serviceFixes } from "../../../checkers/service-recovery/judge.ts";
 import { operationsNeeded } from "../../../schema/judged-operations.ts";
 import type { WorkerResult } from "../../../schema/results.ts";
 import { analysed, failedChecks, remarkedChecks } from "./run.ts";
@@ -28,6 +29,7 @@ const fixesOf: Readonly<Record<string, object>> = {
   durability: unreadFixes,
   linearizability: uncheckedFixes,
   replication: replicationFixes,
+  "service-recovery": serviceFixes,
 };
 const ofCheckers = Object.fromEntries(
   builtInCheckers.flatMap(({ name, check }) => (check ? [[check.name, { title: check.title, ...fixesOf[name] }]] : [])),
@@ -41,7 +43,7 @@ const checkTexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 test("every check is tested both ways", () => {
   const known = [...[...protocolChecks, ...dataChecks].map(([name]) => name), ...Object.keys(ofCheckers)];
-  const elsewhere = ["expressions", "log-lines", "hidden-restarts", "chain"]; // each has tests under its name
+  const elsewhere = ["expressions", "log-lines", "hidden-restarts", "chain", "service-recovery"]; // each has tests under its name
   expect([...cases.map((one) => one.check), ...elsewhere].sort()).toEqual(known.sort());
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
 });

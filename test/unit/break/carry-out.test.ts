@@ -27,14 +27,14 @@ beforeAll(async () => {
 afterAll(async () => await rm(folder, { recursive: true }));
 
 /** A network that loses writes when a leader is cut off. */
-function make({ run, settings, loaded }: StudyStep): StudyRun {
+function make({ run, settings, loaded }: StudyStep, what = "lost-writes"): StudyRun {
   const { faults, workload } = loaded.experiment;
   const cut = faults.find(
     (fault) => "links" in fault && JSON.stringify(fault.links).includes('"isolate":{"role":"leader"'),
   );
   const seen: Seen = {
     tells: true,
-    broken: cut === undefined ? [] : [{ what: "lost-writes", atMs: cut.at, text: "3 were lost" }],
+    broken: cut === undefined ? [] : [{ what, atMs: cut.at, text: "3 were lost" }],
     faults: faults.map(({ kind, at }) => ({ kind, whom: "", atMs: at, backMs: at + 3_000, leaderMs: null })),
   };
   const made = { verdict: "pass" as const, against: [], objectives: [], deployed: false, record: runRecord(run, {}) };
@@ -75,6 +75,23 @@ test("a search leaves the shortest experiment that breaks the network, and new n
   const { experiment } = parseExperiment(text, "found/lost-writes.yaml");
   expect(experiment.faults).toMatchObject([{ kind: "partition", for: 3_000, links: { isolate: { role: "leader" } } }]);
   expect(experiment.objectives).toMatchObject([{ metric: "lost_writes", max: 0 }]);
+});
+
+test("runs and found files have the search's time to recover, and enough load to exceed it", async () => {
+  const steps: StudyStep[] = [];
+  const runner: StudyRunner = {
+    make: async (step) => {
+      steps.push(step);
+      return make(step, "no-recovery");
+    },
+    takeUp: async () => undefined,
+  };
+  await carryOut(newRecord(study, new Date(0)), runner, clock());
+  expect(new Set(steps.map(({ loaded }) => loaded.experiment.recover))).toEqual(new Set([15_000]));
+  const text = await readFile(join(folder, "found/no-recovery.yaml"), "utf8");
+  const { experiment } = parseExperiment(text, "found/no-recovery.yaml");
+  expect(experiment).toMatchObject({ recover: 15_000, objectives: [], faults: [{ at: 3_000, for: 3_000 }] });
+  expect(experiment.workload.phases.measure).toBeGreaterThan(6_000 + 15_000);
 });
 
 test("a search that is killed again and again makes the same runs", async () => {

@@ -2,13 +2,11 @@ import { describe, expect, test } from "vitest";
 import { frameOf, objectivesFor } from "../../../analysis/break/frame.ts";
 import { type Schedule, settingsOf, writtenFault } from "../../../analysis/break/schedule.ts";
 import { FaultSearch } from "../../../analysis/break/search.ts";
-import { seenIn } from "../../../analysis/break/seen.ts";
 import { deploymentOf } from "../../../cli/studies/stack-runs.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { allows, faultChoices } from "../../../schema/study/fault-choices.ts";
 import { twinPartitions } from "../../../schema/study/twin-partitions.ts";
 import { SimulatedFaults, type Weakness } from "../../support/simulated-faults.ts";
-import { analysed } from "../analysis/run.ts";
 
 const load = (settings: Record<string, string> = {}) => loadExperiment("examples/cometbft.yaml", settings);
 const withTwins = (of: string) => ({ "network.twins": `{of: ${of}, share: [config/priv_validator_key.json]}` });
@@ -29,7 +27,7 @@ async function search(settings: Record<string, string>, weaknesses: Record<strin
   return {
     found,
     schedules: found.experience.runs.map(({ schedule }) => schedule),
-    frame: frameOf(experiment, choices),
+    frame: frameOf(experiment, { choices, recover: 60_000 }),
   };
 }
 
@@ -88,33 +86,11 @@ test("beside twins, no honest validator forgets its votes, and the network keeps
   expect(frameOf(experiment).smaller).toBeUndefined();
 });
 
-describe("a halt after the last fault", async () => {
-  const { experiment } = await load();
-
-  /** Times are seconds after the fault was over. */
-  async function seen(blocks: number[], until: number, recover: number) {
-    const { summary, whole } = await analysed({ measureMs: 20_000 });
-    const backMs = seenIn({ summary, whole }, 5_000).faults[0]?.backMs ?? 0;
-    const at = (seconds: number): number => (whole?.measureFromMs ?? 0) + backMs + seconds * 1_000;
-    const progress = { timesMs: blocks.map(at), untilMs: at(until), text: "no block became final" };
-    const checked = [{ judgement: { progress } }];
-    const { tells, broken } = seenIn({ summary, whole: { ...whole, experiment, checked } as never }, recover * 1_000);
-    return [tells, ...broken.map(({ what }) => what)];
-  }
-
-  test("is a finding even if a mempool acknowledges every operation", async () => {
-    expect(await seen([-2], 70, 60)).toEqual([true, "stalled-chain"]);
-    expect(await seen([-2, 65], 70, 60)).toEqual([true, "stalled-chain"]);
-    expect(objectivesFor("stalled-chain", experiment, 70_000)).toContain("finality_gap");
-  });
-
-  test("is none if it ends in time, or within twice the length of the outage", async () => {
-    expect(await seen([-2, 4], 30, 5)).toEqual([true]);
-    expect(await seen([-4, 7], 30, 5)).toEqual([true]);
-    expect(await seen([-2, 7], 30, 5)).toEqual([true, "stalled-chain"]);
-  });
-
-  test("is inconclusive if the run ended first", async () => {
-    expect(await seen([-2], 30, 60)).toEqual([false]);
-  });
+test("the search adds no objective on lost transactions, and its runs get the time to recover", async () => {
+  const { experiment } = await load({ objectives: "[]" });
+  const { settings } = frameOf(experiment, { choices: [], recover: 60_000 });
+  const inSearch = (await load(settings)).experiment;
+  expect(inSearch.objectives.map(({ metric }) => metric)).toEqual(["success_ratio"]);
+  expect(inSearch.recover).toBe(60_000);
+  expect(objectivesFor("stalled-chain", experiment)).toBe("[]");
 });

@@ -2,8 +2,10 @@ import { expect, test } from "vitest";
 import { foundFile } from "../../../analysis/break/found-file.ts";
 import { frameOf, objectivesFor } from "../../../analysis/break/frame.ts";
 import { settingsOf } from "../../../analysis/break/schedule.ts";
+import { checkersOf, propertiesOf } from "../../../checkers/index.ts";
 import { loadExperiment, parseExperiment } from "../../../schema/load.ts";
 import { allows, faultChoices } from "../../../schema/study/fault-choices.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
 
 /** Settings of a run in which the first fault that an experiment can take happens once. */
 async function withFirstFault(file: string) {
@@ -16,7 +18,7 @@ async function withFirstFault(file: string) {
 
 test("the experiment that shows a finding reads as if somebody had written it", async () => {
   const { experiment, settings } = await withFirstFault("examples/kv.yaml");
-  const objectives = objectivesFor("lost-writes", experiment, 0);
+  const objectives = objectivesFor("lost-writes", experiment);
   const { source } = await loadExperiment("examples/kv.yaml", { ...settings, objectives });
   const finding = { what: "lost-writes", text: "3 were lost", run: "1", faults: "", broke: 7, of: 8 };
   const text = foundFile(source, finding, "break-kv.yaml");
@@ -46,12 +48,28 @@ test("the experiment that shows a finding reads as if somebody had written it", 
 });
 
 test.each([
-  ["examples/kv.yaml", ["lost_writes", "missing_writes"]],
-  ["examples/custom-script.yaml", ["lost_writes", "max(notes_to_copy)", "missing_writes"]],
+  ["examples/kv.yaml", ["lost_writes", "success_ratio"]],
+  ["examples/custom-script.yaml", ["lost_writes", "max(notes_to_copy)", "success_ratio"]],
 ])("faults are tried in %s with the objectives that they alone may not make it miss", async (file, metrics) => {
   const { settings } = await withFirstFault(file);
   const { experiment } = await loadExperiment(file, settings);
   expect(experiment.objectives.map(({ metric }) => metric)).toEqual(metrics);
+});
+
+test("a search can waive a property, and a found file keeps the bound that the user allowed", async () => {
+  const { experiment } = await loadExperiment("examples/kv.yaml", { objectives: "[{metric: lost_writes, max: 5}]" });
+  expect(objectivesFor("lost-writes", experiment)).toBe("- {metric: lost_writes, max: 5}\n");
+  const waive = JSON.stringify(
+    checkersOf(systemOf(experiment.network)).flatMap((one) => Object.keys(propertiesOf(one))),
+  );
+  const waiving = await loadExperiment("examples/kv.yaml", { objectives: "[]", waive });
+  const inSearch = await loadExperiment("examples/kv.yaml", { ...frameOf(waiving.experiment).settings, waive });
+  expect(inSearch.experiment.waive).toContain("service");
+});
+
+test("the found file of a log objective has that objective", async () => {
+  const { experiment } = await loadExperiment("examples/kv.yaml", { objectives: "[{log: panic, max: 0}]" });
+  expect(objectivesFor("log-panic", experiment)).toBe("- {log: panic, max: 0}\n");
 });
 
 test("the number of members can be lower where nothing else in the experiment needs them all", async () => {

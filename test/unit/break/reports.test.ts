@@ -1,16 +1,17 @@
 import { expect, test } from "vitest";
 import { seenIn } from "../../../analysis/break/seen.ts";
-import { ruledOut } from "../../../analysis/break/tried.ts";
+import { ruledOut, ruledOutText, triedFaults } from "../../../analysis/break/tried.ts";
 import { renderStudy } from "../../../analysis/study/page.ts";
 import { renderStudyMarkdown } from "../../../analysis/study/reports.ts";
 import { studyOutcome, studyText } from "../../../analysis/study/words.ts";
+import type { Seen } from "../../../schema/study/break.ts";
 import { type Found, type StudyRecord, studyRecordVersion } from "../../../schema/study/record.ts";
 import { podRecord } from "../../support/conductor-results.ts";
 import { analysed } from "../analysis/run.ts";
 import { runRecord } from "../compare/support.ts";
 
 /** A search whose runs all showed the same, with the summary of one. */
-async function searched(runs: number, found: readonly Found[] = [], tells = true) {
+async function searched(runs: number, found: readonly Found[] = [], changes: Partial<Seen> = {}) {
   const pods = ["kv-0", "kv-1", "kv-2"].map((pod) => podRecord(pod));
   const analysis = await analysed({
     objectives: [],
@@ -18,7 +19,7 @@ async function searched(runs: number, found: readonly Found[] = [], tells = true
     editConductor: (conductor) => ({ ...conductor, members: { pods } }),
   });
   const { summary } = analysis;
-  const seen = { ...seenIn(analysis, 5_000), tells };
+  const seen = { ...seenIn(analysis), ...changes };
   const made = {
     settings: {},
     verdict: summary.verdict,
@@ -47,14 +48,45 @@ test("nothing found says what was tried, and what that rules out", async () => {
   expect(studyOutcome(nothing)).toBe("pass");
   for (const text of [studyText(nothing), renderStudyMarkdown(nothing), plain(renderStudy(nothing))]) {
     expect(text).toContain("Nothing broke it: 100 faults in 100 runs.");
-    expect(text).toContain("failure in over 3 % of cases");
+    expect(text).toContain("failure in over 3 % of runs");
   }
 });
 
 test("runs that tell nothing rule nothing out", async () => {
-  const { record: untold } = await searched(3, [], false);
+  const { record: untold } = await searched(3, [], { tells: false });
   expect(studyOutcome(untold)).toBe("invalid");
   expect(studyText(untold)).toContain("kill 1 × leader: injected 0 times; ruled out: nothing");
+});
+
+const kill = { kind: "kill", whom: "1 × leader", atMs: 4_000, backMs: 7_000, leaderMs: null };
+
+test.each([
+  ["acted", { ...kill, atMs: null }],
+  ["was proved", { ...kill, isUnproved: true as const }],
+])("a search in which no fault %s is invalid", async (_, fault) => {
+  const { record } = await searched(3, [], { faults: [fault] });
+  expect(studyOutcome(record)).toBe("invalid");
+  for (const text of [studyText(record), renderStudyMarkdown(record), plain(renderStudy(record))]) {
+    expect(text).toContain("No result: no fault took effect in a conclusive run");
+    expect(text).not.toContain("Nothing broke");
+  }
+});
+
+test("the faults of one run are one trial", async () => {
+  const { record } = await searched(10, [], { faults: Array.from({ length: 10 }, () => kill) });
+  expect(studyText(record)).toContain("injected 100 times; ruled out: failure in over 26 % of runs");
+});
+
+test("a fault rules nothing out if one of its runs broke the network", async () => {
+  const { record } = await searched(10);
+  const broken = [{ what: "crash", atMs: null, text: "" }];
+  const { record: other } = await searched(1, [], { broken });
+  expect(triedFaults({ runs: [...record.runs, ...other.runs] }).map(ruledOutText)).toEqual(["nothing"]);
+});
+
+test("a search names the properties that no run checked", async () => {
+  const { record } = await searched(2, [], { notChecked: ["service"] });
+  expect(studyText(record)).toContain("Nothing broke it: 2 faults in 2 runs. Not checked: service.");
 });
 
 test("a share is ruled out when it would have shown in 95 of 100 searches", () => {

@@ -1,14 +1,18 @@
 import { expect, test } from "vitest";
 import { seenIn } from "../../../analysis/break/seen.ts";
+import type { ConductorResult } from "../../../schema/results.ts";
 import { podRecord } from "../../support/conductor-results.ts";
 import { startAtMs } from "../../support/operation-results.ts";
 import type { RunOptions } from "../../support/results.ts";
 import { analysed } from "../analysis/run.ts";
 import { durability, supply } from "../analysis/validity-cases/changes.ts";
 
-const recoverMs = 5_000;
-const lossless = { objectives: [{ metric: "lost_writes", max: 0 }], measureMs: 20_000 };
-const seen = async (options: RunOptions) => seenIn(await analysed({ ...lossless, ...options }), recoverMs);
+const inSearch: RunOptions = {
+  objectives: [{ metric: "success_ratio", min: 0 }],
+  measureMs: 20_000,
+  editExperiment: (written) => ({ ...written, recover: "5s" }),
+};
+const seen = async (options: RunOptions) => seenIn(await analysed({ ...inSearch, ...options }));
 const brokenIn = async (options: RunOptions) => (await seen(options)).broken.map(({ what }) => what);
 
 /** No write succeeds from the fault to the end. */
@@ -28,21 +32,50 @@ test("one that does not serve again has, unless nobody had the CPU for it, or th
   expect(await seen({ ...dead, measureMs: 9_000 })).toMatchObject({ tells: false, broken: [] });
 });
 
-test("a run that ended early is not blamed for the load that it never had", async () => {
-  const { summary, whole } = await analysed({
-    ...dead,
-    measureMs: 20_000,
-    objectives: [{ metric: "put.rate", min: "5000/s" }],
-  });
+test("a run that ended early does not miss objectives on the load that it never had", async () => {
+  const { summary, whole } = await analysed({ objectives: [{ metric: "put.rate", min: "5000/s" }] });
   const workers = whole?.workers.map((one) => ({
     ...one,
     result: { ...one.result, phases: one.result.phases.slice(0, 2) },
   }));
-  expect(seenIn({ summary, whole }, recoverMs).broken).toHaveLength(2);
-  expect(seenIn({ summary, whole: { ...whole, workers } as never }, recoverMs)).toMatchObject({
-    tells: false,
-    broken: [],
+  expect(seenIn({ summary, whole }).broken).toHaveLength(1);
+  expect(seenIn({ summary, whole: { ...whole, workers } as never })).toMatchObject({ tells: false, broken: [] });
+});
+
+test("a run with an unknown property is inconclusive, and one with a waived property names it", async () => {
+  const { summary, whole } = await analysed(inSearch);
+  const properties = summary.properties?.map((one) => ({ ...one, state: "unknown" as const }));
+  expect(seenIn({ summary: { ...summary, properties }, whole }).tells).toBe(false);
+  const waived = await seen({ editExperiment: (written) => ({ ...written, waive: ["service"] }) });
+  expect(waived).toMatchObject({ tells: true, notChecked: expect.arrayContaining(["service"]) });
+});
+
+test("an objective that a run with an unapplied fault missed leaves the run inconclusive", async () => {
+  const editConductor = (conductor: ConductorResult) => ({
+    ...conductor,
+    faults: conductor.faults.map((fault) => ({ ...fault, applied: false })),
   });
+  expect(await seen({ editConductor })).toMatchObject({ tells: true, faults: [{ atMs: null }] });
+  const objectives = [{ metric: "put.rate", min: "5000/s" }];
+  expect(await seen({ editConductor, objectives })).toMatchObject({ tells: false, broken: [] });
+});
+
+test("a fault that a validity check doubts is not proved", async () => {
+  const editConductor = (conductor: ConductorResult) => ({
+    ...conductor,
+    faults: conductor.faults.map((fault) => ({
+      ...fault,
+      members: fault.members.map((member) => ({ ...member, role: "follower" })),
+    })),
+  });
+  expect((await seen({ editConductor })).faults).toMatchObject([{ isUnproved: true }]);
+
+  const links = {
+    faults: [{ at: "1s", for: "2s", kind: "partition", links: { isolate: { ordinals: [1] } } }],
+  } as const;
+  const unmeasured = await seen({ links, editConductor: (conductor) => ({ ...conductor, network: undefined }) });
+  expect(unmeasured.faults.map(({ isUnproved }) => isUnproved)).toEqual([undefined, true]);
+  expect((await seen({ links })).faults.map(({ isUnproved }) => isUnproved)).toEqual([undefined, undefined]);
 });
 
 test("lost writes and different data are told apart", async () => {
@@ -57,17 +90,23 @@ test("a violation that an objective allows is no finding", async () => {
   expect(await brokenIn({ editWorker, objectives: [{ metric: "lost_writes", max: 5 }] })).toEqual([]);
 });
 
-test("a member that ends by itself has crashed, unless the machine had no CPU for it", async () => {
-  const ends = [{ container: "kv", atMs: startAtMs + 9_000, exitCode: 3, reason: "Error" }];
-  const crashed: RunOptions = {
-    killAtMs: null,
-    editConductor: (conductor) => ({
-      ...conductor,
-      members: { pods: [podRecord("kv-0"), podRecord("kv-1", { ends }), podRecord("kv-2")] },
-    }),
-  };
-  expect(await brokenIn(crashed)).toEqual(["crash"]);
-  expect(await brokenIn({ ...crashed, editWorker: busy })).toEqual([]);
+/** kv-1 exits at these times after the start of the run. */
+function crashingAt(...timesMs: number[]): RunOptions {
+  const ends = timesMs.map((ms) => ({ container: "kv", atMs: startAtMs + ms, exitCode: 3, reason: "Error" }));
+  const pods = [podRecord("kv-0"), podRecord("kv-1", { ends }), podRecord("kv-2")];
+  return { killAtMs: null, editConductor: (conductor) => ({ ...conductor, members: { pods } }) };
+}
+
+test("a crash is a finding, and leaves the run inconclusive if CPU was short", async () => {
+  expect(await brokenIn(crashingAt(9_000))).toEqual(["crash"]);
+  expect(await seen({ ...crashingAt(9_000), editWorker: busy })).toMatchObject({ tells: false, broken: [] });
+});
+
+test("a crash after a CPU shortage is a finding even if an earlier one fell into the shortage", async () => {
+  const twice = { ...crashingAt(6_000, 20_000), editWorker: supply({ nodeBusy: 1 }, 0, 7_000) };
+  expect((await seen(twice)).broken).toMatchObject([{ what: "crash", atMs: 18_000 }]);
+  const objectives = [{ metric: "restarts", max: 1 }];
+  expect(await seen({ ...twice, objectives })).toMatchObject({ tells: false, broken: [] });
 });
 
 test("objectives of the experiment count, in valid runs", async () => {
@@ -82,5 +121,5 @@ test("a count above its limit is a finding even if the machine caused a warning"
   const slow = { metric: "put.latency.p50", kind: "duration", max: 1, value: 4, met: false } as const;
   const warnings = [{ check: "driver-busy", text: "Held up.", fix: "Add CPU.", machine: true } as const];
   const failed = { ...summary, verdict: "fail" as const, objectives: [panics, slow], warnings };
-  expect(seenIn({ summary: failed, whole }, 5_000).broken.map(({ what }) => what)).toEqual(["log-panic"]);
+  expect(seenIn({ summary: failed, whole }).broken.map(({ what }) => what)).toEqual(["log-panic"]);
 });

@@ -242,10 +242,14 @@ describe("no verdict", () => {
 
 test("the wait after the load ends as soon as two final blocks conflict", async () => {
   const chain = plainChain();
-  chain.view = (member, ms) =>
-    member < 2
+  let lastRequestMs = 0;
+  chain.view = (member, ms) => {
+    lastRequestMs = ms;
+    return member < 2
       ? { head: chain.heightAt(ms) }
       : { head: Math.min(10, chain.heightAt(ms)), branch: { name: "b", from: 9 } };
-  const { progress } = await judgeSimulated(chain);
-  expect(progress?.untilMs).toBeLessThan(loadToMs + 1_000);
+  };
+  await judgeSimulated(chain);
+  expect(lastRequestMs).toBeGreaterThan(loadToMs);
+  expect(lastRequestMs).toBeLessThan(loadToMs + 1_000);
 });

@@ -1,0 +1,37 @@
+import type { Protocol } from "../../analysis/measured-run.ts";
+import { faultTraits } from "../../schema/faults.ts";
+import { endOfFault, type FaultEvidence, startOfFault } from "../../schema/run.ts";
+
+/** The time for which a fault or an action affected the network, in milliseconds since 1970. */
+export interface FaultPeriod {
+  readonly isAction: boolean;
+  readonly fromMs: number;
+  /** Infinity if the end was not observed. */
+  readonly toMs: number;
+}
+
+const never = Number.POSITIVE_INFINITY;
+
+/** Returns the periods of the faults and actions that started. */
+export function faultPeriods({ faults, members }: Protocol["conductor"]): FaultPeriod[] {
+  const createdAtMs = new Map(members?.pods.map(({ uid, seenAtMs }) => [uid, seenAtMs]));
+  return faults.flatMap((fault) => {
+    const fromMs = startOfFault(fault);
+    if (fromMs === null) return [];
+    const isAction = fault.kind === "request" || faultTraits[fault.kind].changes !== undefined;
+    return { isAction, fromMs, toMs: endOfFault(fault) ?? (isAction ? never : releasedAtMs(fault, createdAtMs)) };
+  });
+}
+
+/** Returns when a fault stopped holding its members back, although some of them never became ready again. */
+function releasedAtMs(fault: FaultEvidence, createdAtMs: ReadonlyMap<string, number>): number {
+  const { kind, applied, forMs = 0, members } = fault;
+  const ends = members.map(({ readyAtMs, goneAtMs, replacementUid, down }) => {
+    if (readyAtMs !== null) return readyAtMs;
+    if (down !== undefined && down.untilMs === null) return never;
+    if (faultTraits[kind].isReplaced || down !== undefined)
+      return Math.max(createdAtMs.get(replacementUid ?? "") ?? never, down?.untilMs ?? 0);
+    return applied ? (goneAtMs ?? never) + forMs : never;
+  });
+  return ends.length === 0 ? never : Math.max(...ends);
+}

@@ -1,0 +1,105 @@
+import { wasShortOfCpu } from "../../analysis/checks/machine.ts";
+import type { MeasuredRun } from "../../analysis/measured-run.ts";
+import { formatMs, plural, sentence } from "../../analysis/report/format.ts";
+import { podChanges } from "../../schema/pod-changes.ts";
+import type { BuiltInJudgement, Doubt } from "../checker.ts";
+import { type FaultPeriod, faultPeriods } from "./fault-periods.ts";
+import { type Outage, outageOf, type Times } from "./outages.ts";
+
+export const fixes = {
+  quieter: "Run again on a machine with more free CPU, or with fewer members.",
+  undisturbed: "Run again when the cluster is healthy and nothing else changes the network's pods or links.",
+} as const;
+
+/** Without `recover`, a shorter outage at the end of the load may be a slow election or restart. */
+const shortestFinalOutageMs = 30_000;
+/** Requests that fail in a row prove an outage only if the usual success ratio makes that less likely than this. */
+const chanceLimit = 0.001;
+
+/** Judges whether every operation of the workload succeeded again after the last fault. A run without faults has nothing to judge. */
+export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
+  const periods = faultPeriods(run.conductor);
+  if (periods.every(({ isAction }) => isAction)) return undefined;
+  const times: Times = {
+    firstFaultMs: Math.min(...run.conductor.faults.flatMap(({ actedAtMs }) => actedAtMs ?? [])),
+    faultsEndMs: Math.max(...periods.map(({ toMs }) => toMs)),
+    loadEndMs: run.measureFromMs + run.spec.phases.measureMs,
+  };
+  if (times.faultsEndMs >= times.loadEndMs) return notChecked("a fault lasted until the end of the load");
+
+  const outages = Object.entries(run.spec.operations).flatMap(([name, weight = 0]) =>
+    weight > 0 ? outageOf(name, run, times) : [],
+  );
+  const deadlineMs = times.faultsEndMs + allowedMs(run);
+  const open = outages.filter(({ succeeded, servedAgainMs }) => succeeded === 0 || servedAgainMs > deadlineMs);
+  if (open[0] === undefined) return held(outages);
+  const proved = open.find(
+    (outage) =>
+      outage.unansweredUntilMs - times.faultsEndMs >= provingMs(run, outage, periods, times) &&
+      (1 - outage.usualSuccess) ** outage.unanswered < chanceLimit,
+  );
+  return proved === undefined ? notChecked(whyUnproved(open[0], times)) : violated(proved, run, times);
+}
+
+/** Returns the time within which an operation must succeed again. On a chain, a request follows the first new block. */
+function allowedMs({ experiment, spec }: MeasuredRun): number {
+  return (experiment.recover ?? Number.POSITIVE_INFINITY) + (spec.chain === undefined ? 0 : spec.timeoutMs);
+}
+
+/**
+ * Returns the length of an outage after the last fault that counts as a violation. Consensus protocols double their timeouts while
+ * they lack a quorum, so a chain may need twice the length of its halt.
+ */
+function provingMs(run: MeasuredRun, { lastServedMs }: Outage, periods: readonly FaultPeriod[], times: Times): number {
+  const { experiment, spec } = run;
+  if (spec.chain === undefined) return experiment.recover ?? shortestFinalOutageMs;
+  // A mempool acknowledges transactions during a halt, so the halt may have begun with the fault.
+  const starts = periods.filter(({ toMs }) => toMs >= lastServedMs).map(({ fromMs }) => fromMs);
+  const haltMs = times.faultsEndMs - Math.min(lastServedMs, ...starts);
+  const recoverMs = experiment.recover ?? Math.max(shortestFinalOutageMs, spec.chain.settleMs);
+  return Math.max(recoverMs, 2 * haltMs) + spec.timeoutMs;
+}
+
+function held(outages: readonly Outage[]): BuiltInJudgement {
+  const succeeded = outages.reduce((sum, outage) => sum + outage.succeeded, 0);
+  const names = outages.map(({ operation }) => operation).join(", ");
+  const evidence = `${plural(succeeded, "operation")} (${names}) succeeded after the last fault`;
+  return { metrics: {}, held: { service: evidence }, coverage: `${sentence(evidence)}.`, section: () => null };
+}
+
+function notChecked(reason: string): BuiltInJudgement {
+  return { metrics: {}, notChecked: { service: reason }, coverage: `Not checked: ${reason}.`, section: () => null };
+}
+
+function whyUnproved({ operation, usualSuccess, unanswered, unansweredUntilMs }: Outage, times: Times): string {
+  if (unanswered === 0) return `too little load followed the last fault: no ${operation} was due in time`;
+  if (usualSuccess === 0) return `no ${operation} succeeded before the first fault either`;
+  const outage = formatMs(unansweredUntilMs - times.faultsEndMs);
+  return `no ${operation} succeeded for ${outage} after the last fault, which is too little load to rule out a recovery`;
+}
+
+function violated(
+  { operation, unanswered, unansweredUntilMs }: Outage,
+  run: MeasuredRun,
+  times: Times,
+): BuiltInJudgement {
+  const { faultsEndMs } = times;
+  const text = `no ${operation} succeeded for ${formatMs(unansweredUntilMs - faultsEndMs)} after the last fault was over`;
+  const coverage = `${plural(unanswered, "request")} of ${operation} went unanswered after the last fault.`;
+  const doubt = otherCause(run, text, faultsEndMs, unansweredUntilMs);
+  if (doubt !== undefined) return { metrics: {}, unknown: [doubt], coverage, section: () => null };
+  const atMs = Math.round(faultsEndMs - run.measureFromMs);
+  return { metrics: {}, violations: [{ kind: "no-recovery", text, cause: text, atMs }], coverage };
+}
+
+/** Returns a doubt if the machine or the cluster may have caused the outage. A violation would override the checks that report this. */
+function otherCause(run: MeasuredRun, outage: string, fromMs: number, toMs: number): Doubt | undefined {
+  if (wasShortOfCpu(run, fromMs, toMs))
+    return { text: `${outage}, but the machine was short of CPU.`, fix: fixes.quieter, machine: true };
+  const change = podChanges(run).find(({ by, atMs }) => by === "others" && atMs <= toMs);
+  if (change !== undefined)
+    return { text: `${outage}, but pod ${change.pod} was disturbed: ${change.what}.`, fix: fixes.undisturbed };
+  if (run.conductor.network?.undisturbed === false)
+    return { text: `${outage}, but not all links were confirmed to be restored.`, fix: fixes.undisturbed };
+  return undefined;
+}
