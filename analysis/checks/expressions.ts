@@ -1,3 +1,4 @@
+import { nameSome } from "../../schema/errors.ts";
 import type { Objective } from "../../schema/objectives.ts";
 import { type Evaluation, evaluationMs } from "../../schema/observed.ts";
 import { type ExpressionTraits, traitsOf } from "../../schema/promql.ts";
@@ -136,6 +137,13 @@ function checkPresence({ run, objective, evaluation, traits, windows, down }: Su
     if (similarNames.length > 0) {
       found.warning(`No member exports ${selector}; they export ${similarNames.join(", ")}.`, fixes.names);
     }
+    const silent = requiresEveryMember(objective, traits) ? membersWithoutSample(members, windows, down) : [];
+    if (silent.length > 0) {
+      found.failure(
+        `The metric ${selector} was absent or NaN in every scrape of ${nameSome(silent)}.`,
+        fixes.someMembers,
+      );
+    }
     for (const window of windows) {
       const all = members.map((member) => ({ pod: member.pod, ...presenceOf(member, window, down) }));
       for (const { pod, stops, starts } of all) {
@@ -152,7 +160,9 @@ function checkPresence({ run, objective, evaluation, traits, windows, down }: Su
           found.add(objective.max === 0 ? "failure" : "warning", text, fixes.newCounter);
         }
       }
-      const lacking = all.filter(({ absent, stops }) => absent.length > 0 && stops.length === 0).map(({ pod }) => pod);
+      const lacking = all
+        .filter(({ pod, absent, stops }) => absent.length > 0 && stops.length === 0 && !silent.includes(pod))
+        .map(({ pod }) => pod);
       if (lacking.length > 0 && !traits.handlesAbsence) {
         found.warning(
           `The metric ${selector} was absent or NaN in some or all scrapes of ${lacking.join(", ")}.`,
@@ -161,6 +171,25 @@ function checkPresence({ run, objective, evaluation, traits, windows, down }: Su
       }
     }
   }
+}
+
+/** False if the expression says what a missing series means, or bounds counters that appear with their first event. */
+const requiresEveryMember = (
+  { min }: Objective,
+  { handlesAbsence, filters, countsEvents }: ExpressionTraits,
+): boolean => !handlesAbsence && !filters && !(countsEvents && min === undefined);
+
+/** Returns the pods that answered scrapes in the windows, but never with a number for the metric. */
+function membersWithoutSample(
+  members: Evaluation["inputs"][number]["members"],
+  windows: readonly ScrapeWindow[],
+  down: readonly Downtime[],
+): string[] {
+  return members.flatMap((member) => {
+    const scrapes = windows.flatMap((window) => member.scrapes.filter((atMs) => isBetween(window, atMs)));
+    const absent = windows.flatMap((window) => presenceOf(member, window, down).absent);
+    return scrapes.length > 0 && absent.length === scrapes.length ? member.pod : [];
+  });
 }
 
 /** Returns the first stretch without a time in `times` that is longer than one missed scrape and is not excused. */
@@ -213,8 +242,7 @@ function checkResults({ run, objective, evaluation, traits, windows, down }: Sub
       const firstMs = usable.find((atMs) => isBetween(window, atMs));
       const gap = firstGap(usable, { ...window, fromMs: firstMs ?? window.fromMs }, excusedBy(labels.pod));
       const name = `${objective.metric} of ${JSON.stringify(labels)}`;
-      // A series that is NaN throughout does not apply to its member, such as a leader's latency on a follower.
-      if (isUndefined(gap, unusable)) report(firstMs === undefined ? "warning" : "failure", name, gap, fixes.undefined);
+      if (isUndefined(gap, unusable)) report("failure", name, gap, fixes.undefined);
       else if (firstMs !== undefined && !traits.filters && !traits.handlesAbsence)
         report("warning", name, gap, fixes.absent);
     }

@@ -21,6 +21,8 @@ export const reasons = {
       "Uncordon the node, free capacity on it, or tolerate its taint in placement.tolerations. A member with a local volume can only return to the same node.",
     spread:
       "Add nodes, or admit more of them with placement.tolerations or network.nodeSelectorTerms; then destroy and deploy the network again.",
+    nodeWatch:
+      "Check that your credentials can list nodes (`kubectl get nodes`), and that the API server is reachable.",
     again: "Run again once the cluster is healthy.",
     watch: "Read the conductor's log (`kubectl logs deployment/conductor`), then run again.",
   },
@@ -106,6 +108,8 @@ export const reasons = {
       "If the metric is absent by design, give the expression a default, such as `sum(failed_total) or vector(0)`.",
     undefined:
       "If NaN is expected, as for a quantile without observations, filter it out: `(<expression>) >= 0`. Otherwise use a longer range.",
+    someMembers:
+      'If only some members have the metric, select them with a matcher such as `{pod="kv-0"}`, or filter the expression: `(<expression>) >= 0`.',
     late: "If the metric or its rate only exists after some load, lengthen workload.phases.warmup.",
     newCounter: "Judge the counter itself instead of its rate, or have the program export it as 0 from the start.",
     edge: "Make the phase or stage 5 s longer, so that the change is inside it, and run again.",

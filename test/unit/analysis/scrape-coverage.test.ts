@@ -164,10 +164,35 @@ describe("coverage", () => {
   );
 
   test("a metric that moves between members, or appears late, causes a warning", async () => {
-    const leader: Scrape = (member, second) => (member === (second < 20 ? 0 : 1) ? 3 : "absent");
+    const leader: Scrape = (member, second) =>
+      member === Math.min(2, Math.floor(Math.max(0, second) / 15)) ? 3 : "absent";
     for (const scrape of [leader, between(-9, 20, "absent")]) {
       expect(await judged(backlog, scrape)).toMatchObject({ verdict: "pass", text: saying("absent or NaN") });
     }
+  });
+
+  test.each(["absent", Number.NaN] as const)(
+    "a metric that is always %s on one member prevents a pass",
+    async (value) => {
+      const text = saying("backlog was absent or NaN in every scrape of kv-2");
+      expect(await judged(backlog, between(-9, 99, value))).toMatchObject({ verdict: "invalid", text });
+      expect(await judged(backlog, between(0, 99, value))).toMatchObject({ verdict: "invalid" });
+      const each = await judged({ promql: "backlog", max: 9 }, between(-9, 99, value), { result: "each" });
+      expect(each).toMatchObject({ verdict: "invalid", text });
+    },
+  );
+
+  test.each([
+    ["has a default", { promql: "max(backlog) or vector(0)", max: 9 }],
+    ["filters", { promql: "max(backlog >= 0)", max: 9 }],
+    ["is an upper bound on a counter", { promql: "sum(failed_total)", max: 9 }],
+  ])("a member may never export the metric if the expression %s", async (_, objective) => {
+    expect(await judged(objective, between(-9, 99, "absent"))).toMatchObject({ verdict: "pass" });
+  });
+
+  test("a lower bound on a counter needs it from every member", async () => {
+    const found = await judged({ promql: "failed_total", min: 1 }, between(-9, 99, "absent"), { result: "each" });
+    expect(found).toMatchObject({ verdict: "invalid" });
   });
 
   test("samples of other targets must be recent", async () => {
@@ -214,6 +239,12 @@ describe("results that are not finite numbers", () => {
 
   test("one series that turns NaN prevents a pass", async () => {
     const found = await judged({ promql: "backlog", max: 9 }, () => 3, { result: "each", map: from20(Number.NaN, 1) });
+    expect(found).toMatchObject({ verdict: "invalid", text: saying('{"pod":"kv-1"} had no finite value') });
+  });
+
+  test("one series that is always NaN prevents a pass, although its inputs are numbers", async () => {
+    const map: Options["map"] = (value, _, member) => (member === 1 ? Number.NaN : value);
+    const found = await judged({ promql: "backlog / backlog", max: 9 }, () => 3, { result: "each", map });
     expect(found).toMatchObject({ verdict: "invalid", text: saying('{"pod":"kv-1"} had no finite value') });
   });
 
