@@ -15,3 +15,10 @@ export type NodeIncident = z.output<typeof nodeIncidentSchema>;
 /** `node worker-2, which runs kv-0, kv-2, became NotReady (NodeStatusUnknown: Kubelet stopped posting node status)` */
 export const incidentText = ({ node, what, pods }: NodeIncident): string =>
   `node ${node}, which runs ${nameSome(pods)}, ${what}`;
+
+/** The result of watching the nodes during a run. */
+export interface NodeObservations {
+  readonly incidents: readonly NodeIncident[];
+  /** The first error that interrupted the watch during the load. */
+  readonly problem?: string | undefined;
+}

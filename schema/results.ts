@@ -323,6 +323,8 @@ export const environmentSchema = z.strictObject({
   ),
   /** Failures of nodes that had pods of the experiment during the run; absent if there were none. */
   nodeIncidents: z.array(nodeIncidentSchema).optional(),
+  /** The first error that interrupted the watch of the nodes during the load; absent if there was none. */
+  nodeWatchProblem: z.string().optional(),
   images: z.array(z.strictObject({ name: z.string(), image: z.string(), digest: z.string().nullable() })),
   versions: z.record(z.string(), z.string()),
   /** Runs of earlier versions may say "orrery", for a plugin that stood in for Pulumi's own. */

@@ -19,13 +19,17 @@ const longWaitMs = 15_000;
 export const membersCheck: Check<RunInCluster> = (run, found) => {
   const { members, startAtMs, endedInWarmUp } = run.conductor;
   if (members === undefined || startAtMs === null) return null;
-  const { nodeIncidents = [], nodes = [] } = run.environment ?? {};
+  const { nodeIncidents = [], nodes = [], nodeWatchProblem } = run.environment ?? {};
   const timeOf = (atMs: number): string => timeText(atMs - startAtMs - run.spec.phases.warmupMs);
   for (const incident of nodeIncidents) {
     found.failure(
       `${incidentText(incident)}, about ${timeOf(1000 * Math.round((incident.fromAtMs - startAtMs) / 1000) + startAtMs)}.`,
       fixes.node,
     );
+  }
+  if (nodeWatchProblem !== undefined) {
+    const text = `the nodes could not be watched for part of the run, so a short node failure may have gone undetected: ${nodeWatchProblem.replace(/\.$/, "")}.`;
+    found.warning(text, fixes.nodeWatch);
   }
   const foreign = podChanges(run).filter(({ by }) => by === "others");
   const unscheduled = new Set(

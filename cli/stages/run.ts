@@ -7,7 +7,7 @@ import type { TargetConnection } from "../../components/cluster-target.ts";
 import { namespaceOf } from "../../components/names.ts";
 import { EnvironmentError, exitCodes, messageOf, RunFailure } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import type { NodeIncident } from "../../schema/node-incidents.ts";
+import type { NodeObservations } from "../../schema/node-incidents.ts";
 import type { RunStatus } from "../../schema/run.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { fileError, requireWritable } from "../../toolchain/file-errors.ts";
@@ -137,7 +137,7 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
     const deployed = deploy({ ...request, console: journal.console, connection }, loadStarted.signal);
 
     // Load.
-    const { completed, incidents, failure } = await superviseLoad(request, {
+    const { completed, nodes, failure } = await superviseLoad(request, {
       conductor,
       journal,
       deployed,
@@ -146,7 +146,7 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
 
     // Collect and judge while `pulumi up` finishes.
     journal.note({ doing: "collecting the results" });
-    const judged = collectAndJudge(request, conductor, completed, incidents);
+    const judged = collectAndJudge(request, conductor, completed, nodes);
     const [, deployment] = await Promise.allSettled([judged, deployed]);
     const outcome = await judged;
     if (deployment.status === "rejected" && deployment.reason !== failure) {
@@ -182,10 +182,10 @@ async function collectAndJudge(
   request: RunRequest,
   conductor: ConductorClient,
   completed: RunStatus,
-  incidents: readonly NodeIncident[] = [],
+  nodes: NodeObservations = { incidents: [] },
 ) {
   try {
-    const folder = await collect(request, conductor, completed, incidents);
+    const folder = await collect(request, conductor, completed, nodes);
     const { judge } = await import("./judge/judge.ts"); // slow to load, and not needed earlier
     return await judge(folder);
   } catch (error) {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { namespaceOf } from "../../../components/names.ts";
-import type { NodeIncident } from "../../../schema/node-incidents.ts";
+import type { NodeObservations } from "../../../schema/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { askAgain } from "../../cluster/cluster-client.ts";
@@ -14,7 +14,7 @@ export async function collect(
   request: RunRequest,
   conductor: ConductorClient,
   completed: RunStatus,
-  incidents: readonly NodeIncident[],
+  nodes: NodeObservations,
 ): Promise<string> {
   const { loaded, run, console } = request;
   const kubeconfig = kubeConfigOf(request.target.connection);
@@ -25,7 +25,7 @@ export async function collect(
   const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
   const window = { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs };
   const environment = await askAgain(
-    () => describeEnvironment(kubeconfig, namespace, request.target, { ...window, incidents }),
+    () => describeEnvironment(kubeconfig, namespace, request.target, { ...window, ...nodes }),
     retry,
   );
   const observed = await observedFiles(

@@ -1,5 +1,5 @@
 import type { KubeConfig } from "@kubernetes/client-node";
-import type { NodeIncident } from "../../../schema/node-incidents.ts";
+import type { NodeObservations } from "../../../schema/node-incidents.ts";
 import { zoneLabel } from "../../../schema/places.ts";
 import { type Environment, environmentSchema } from "../../../schema/results.ts";
 import { coreApi, serverVersion } from "../../../targets/kube-client.ts";
@@ -9,10 +9,9 @@ import { podsOn } from "../load/node-watch.ts";
 import type { PreparedTarget } from "../prepare/target.ts";
 
 /** The time of a run, and the failures of nodes that were seen in it. */
-interface Watched {
+interface Watched extends NodeObservations {
   readonly fromMs: number;
   readonly toMs: number;
-  readonly incidents: readonly NodeIncident[];
 }
 
 /** Describes the place of a run: cluster, nodes, images with the digests that really run, versions of all programs. */
@@ -20,7 +19,7 @@ export async function describeEnvironment(
   config: KubeConfig,
   namespace: string,
   target: PreparedTarget,
-  { fromMs, toMs, incidents }: Watched,
+  { fromMs, toMs, incidents, problem }: Watched,
 ): Promise<Environment> {
   const api = coreApi(config);
   const [kubernetes, nodes, pods] = await Promise.all([
@@ -56,6 +55,7 @@ export async function describeEnvironment(
       zone: node.metadata?.labels?.[zoneLabel],
     })),
     ...(nodeIncidents.length > 0 && { nodeIncidents }),
+    ...(problem !== undefined && { nodeWatchProblem: problem }),
     images: [...images.values()].sort((a, b) => a.name.localeCompare(b.name)),
     versions: target.versions,
     kubernetesPlugin: "official",

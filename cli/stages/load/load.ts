@@ -52,7 +52,7 @@ export async function superviseLoad(request: RunRequest, { conductor, journal, d
     ]);
     signals.command.throwIfAborted(); // an interrupted run also reports "complete"
     await nodes.settle(signals.command);
-    return { completed, incidents: nodes.incidents, failure: undefined };
+    return { completed, nodes: nodes.observations, failure: undefined };
   } catch (failure) {
     await deployed.catch(() => undefined); // lets Pulumi write its state first
     const completed = await endFailed(failure, request, conductor, loadStarted.signal.aborted).catch((error) => {
@@ -60,7 +60,7 @@ export async function superviseLoad(request: RunRequest, { conductor, journal, d
       if (incident === undefined || signals.command.aborted) throw error;
       throw new RunFailure(`run ${request.run} failed after ${incidentText(incident)}: ${messageOf(error)}`);
     });
-    return { completed, incidents: nodes.incidents, failure };
+    return { completed, nodes: nodes.observations, failure };
   } finally {
     over.abort();
     signals.command.removeEventListener("abort", stopLoad);

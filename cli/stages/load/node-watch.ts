@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { ApiException, CoordinationV1Api, type CoreV1Api, type KubeConfig, type V1Pod } from "@kubernetes/client-node";
 import { messageOf } from "../../../schema/errors.ts";
-import { incidentText, type NodeIncident } from "../../../schema/node-incidents.ts";
+import { incidentText, type NodeIncident, type NodeObservations } from "../../../schema/node-incidents.ts";
 import { coreApi } from "../../../targets/kube-client.ts";
 import { NodeHealth } from "../../cluster/node-health.ts";
 
@@ -43,6 +43,7 @@ export class NodeWatch {
   /** By node, since the load began. */
   readonly #incidents = new Map<string, NodeIncident>();
   #onIncident: ((text: string) => void) | undefined;
+  #problem: string | undefined;
   #mayReadLeases = true;
 
   constructor(api: NodeApi, namespace: string, warn: (text: string) => void, now = () => performance.now()) {
@@ -54,6 +55,10 @@ export class NodeWatch {
 
   get incidents(): NodeIncident[] {
     return [...this.#incidents.values()];
+  }
+
+  get observations(): NodeObservations {
+    return { incidents: this.incidents, problem: this.#problem };
   }
 
   /** Records incidents from now on. Until then, they are only shown. */
@@ -97,7 +102,9 @@ export class NodeWatch {
       }
     } catch (error) {
       this.#health.reset();
-      this.#warnOnce(`the nodes cannot be watched at the moment: ${messageOf(error).split("\n", 1)[0]}`, "unreachable");
+      const [problem] = messageOf(error).split("\n", 1);
+      if (this.#onIncident !== undefined) this.#problem ??= problem;
+      this.#warnOnce(`the nodes cannot be watched at the moment: ${problem}`, "unreachable");
     }
   }
 

@@ -51,6 +51,12 @@ const incident = {
   pods: ["kv-1"],
 };
 
+test("the summary states that the nodes could not be watched", async () => {
+  const { summary } = await judged({ environment: { nodeWatchProblem: "connection refused" } });
+  expect(summary.verdict).toBe("pass");
+  expect(summary.warnings.map(({ text }) => text).join()).toMatch(/nodes could not be watched.*: connection refused\./);
+});
+
 test("a failed node makes a run invalid that met its objectives, and the conclusion names it", async () => {
   const { summary } = await judged({ environment: { nodeIncidents: [incident] } });
   expect(summary.verdict).toBe("invalid");

@@ -98,7 +98,7 @@ describe("the nodes of a run", () => {
     await pass(60);
     state.leaseError = undefined;
     await pass(10);
-    expect(watch.incidents).toEqual([]);
+    expect(watch.observations).toEqual({ incidents: [], problem: "connection refused" });
   });
 
   test("the verdict waits for a heartbeat that is late when the run ends", async () => {
