@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Measurements } from "../../schema/results.ts";
 import { endOfFault, type FaultEvidence, type RunSpec } from "../../schema/run.ts";
 import type { Tables } from "../../workloads/core/tables.ts";
-import { mostPairedPeers } from "./checker.ts";
+import { delivery, mostPairedPeers } from "./checker.ts";
 import { peerTables } from "./tables.ts";
 
 const bytes = z.array(z.int().min(0));
@@ -114,6 +114,7 @@ export class Reports {
       ...(catchUps.length === 0
         ? {}
         : { resync_bytes_ratio: { ...bytesOf(catchUps), note: `${catchUps.length} times` } }),
+      ...this.#withoutAllReports(),
     };
   }
 
@@ -164,11 +165,22 @@ export class Reports {
     };
   }
 
+  /** Removes the value of every metric of the whole mesh if a peer that was not killed has no report. It may be the worst peer. */
+  #withoutAllReports(): Measurements {
+    const [pod] =
+      [...this.#ordinals].find(
+        ([, ordinal]) => !this.#reports.has(ordinal) && !this.#faults.some((fault) => hits(fault, ordinal)),
+      ) ?? [];
+    return pod === undefined
+      ? {}
+      : Object.fromEntries(Object.keys(delivery.metrics).map((name) => [name, noReport(pod)]));
+  }
+
   /** A peer without a report, which may have received nothing. */
   #unknown(): { readonly problem: string } | undefined {
     for (const [pod, ordinal] of this.#ordinals) {
       const report = this.#reports.get(ordinal);
-      if (report === undefined) return { problem: `${pod} did not report the writes it received; check its log` };
+      if (report === undefined) return noReport(pod);
       if (report.restarted && !this.#faults.some((fault) => hits(fault, ordinal))) {
         return {
           problem: `${pod} restarted unexpectedly during the run; \`kubectl describe pod ${pod}\` has the reason`,
@@ -253,6 +265,8 @@ export class Reports {
 
 /** Neighbours that could not reach each other have their link again by then. */
 const reconnectMs = 2_000;
+
+const noReport = (pod: string) => ({ problem: `${pod} did not report the writes it received; check its log` });
 
 const hits = ({ kind, members }: FaultEvidence, peer: number): boolean =>
   (kind === "kill" || kind === "start") && members.some(({ ordinal }) => ordinal === peer);
