@@ -7,7 +7,7 @@ import { renderSummary } from "../../../analysis/report/terminal.ts";
 import type { Checker, Judgement } from "../../../checkers/checker.ts";
 import { addChecker } from "../../../checkers/index.ts";
 import type { RunOptions } from "../../support/results.ts";
-import { analysed } from "./run.ts";
+import { analysed, statesOf } from "./run.ts";
 import { supply } from "./validity-cases/changes.ts";
 
 let judge: Checker["judge"];
@@ -24,6 +24,15 @@ afterAll(
     metrics: {},
     record: () => ({ finish: () => ({}) }),
     judge: () => healthy,
+  }),
+);
+afterAll(
+  addChecker({
+    name: "blocks",
+    title: "Blocks",
+    properties: { order: { title: "Blocks are in order" }, size: { title: "Blocks are small" } },
+    metrics: {},
+    judge: (run) => judge(run),
   }),
 );
 
@@ -113,4 +122,39 @@ test.each([
 
 test("a checker does not judge runs that were started without it", async () => {
   expect((await judgedAs(forked, {}, [])).summary.verdict).toBe("pass");
+});
+
+test("a checker without `properties` has one with its own name, whose evidence is its coverage", async () => {
+  const { summary } = await judgedAs(healthy);
+  expect(summary.verdict).toBe("pass");
+  expect(summary.properties).toContainEqual({
+    name: "forks",
+    checker: "forks",
+    title: "Forks",
+    state: "held",
+    text: "40 heights were compared",
+  });
+  expect(statesOf(await judgedAs(forked))).toMatchObject({ verdict: "fail", forks: "violated" });
+});
+
+test("a waived violation passes", async () => {
+  const editExperiment = (written: object) => ({ ...written, waive: ["forks"] });
+  expect(statesOf(await judgedAs(forked, { editExperiment }))).toMatchObject({ verdict: "pass", forks: "not-checked" });
+});
+
+test.each([
+  ["evidence for both", { held: { order: "9 blocks", size: "9 blocks" } }, "pass", "held"],
+  ["evidence for one", { held: { order: "9 blocks" } }, "invalid", "unknown"],
+  ["empty evidence", { held: { order: "9 blocks", size: "" } }, "invalid", "unknown"],
+  ["a misspelled name", { held: { order: "9 blocks", sise: "9 blocks" } }, "invalid", "unknown"],
+  [
+    "a reason not to check one",
+    { held: { order: "9 blocks" }, notChecked: { size: "no limit is set" } },
+    "pass",
+    "not-checked",
+  ],
+])("a checker with two properties that returns %s", async (_, result, verdict, size) => {
+  const analysis = await judgedAs({ metrics: {}, coverage: "", ...result }, {}, ["blocks"]);
+  expect(statesOf(analysis)).toMatchObject({ verdict, size });
+  expect(analysis.summary.valid).toBe(verdict === "pass");
 });

@@ -1,12 +1,15 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
+import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { describe, expect, test } from "vitest";
 import type { WorkerData } from "../../../analysis/results/read.ts";
+import { replicationColumns } from "../../../checkers/replication/columns.ts";
 import { replicationMetrics, replicationOf } from "../../../checkers/replication/spread.ts";
 import type { RunSpec } from "../../../schema/run.ts";
 import type { Summary } from "../../../schema/summary.ts";
 import { simulate } from "../../support/operation-results.ts";
+import { writeRows } from "../../support/parquet.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 import { followedWrites, type SimulatedReplication } from "../../support/replication-results.ts";
 import { cutFile, editJson } from "../../support/results.ts";
@@ -251,3 +254,34 @@ function workerOf(times: readonly (readonly number[])[]) {
   } as unknown as WorkerData;
   return { workers: [worker], observations: [{ followed: times.length, writes }] };
 }
+
+describe("removing sightings from a run in which member 2 missed some writes of worker 0", () => {
+  type Row = Record<string, unknown>;
+  const isMissed = ({ event }: Row) => /^0-(5\d)$/.test(String(event));
+  const replication = spread({
+    delayMs: (write, member, { worker }) =>
+      worker === 0 && member === 2 && write >= 50 && write < 60 ? Number.POSITIVE_INFINITY : 5,
+  });
+  const verdictAfter = async (edit: (rows: Row[]) => Row[]) => {
+    const options = { replication, objectives: [{ metric: "replicated_ratio", min: 1 }] };
+    const { summary } = await analysed(options, async (folder) => {
+      const file = join(folder, "workers/0/replication.parquet");
+      writeRows(file, replicationColumns, edit(await parquetReadObjects({ file: await asyncBufferFromFile(file) })));
+    });
+    return summary.verdict;
+  };
+
+  test.each<[string, (rows: Row[]) => Row[], string]>([
+    ["nothing", (rows) => rows, "fail"],
+    ["the member", (rows) => rows.filter(({ member }) => member !== 2), "invalid"],
+    ["the time span", (rows) => rows.filter((row) => !isMissed(row)), "invalid"],
+    [
+      "the states",
+      (rows) => rows.map((row) => (row.state === "missing" ? { ...row, state: "unknown" } : row)),
+      "invalid",
+    ],
+    ["everything", () => [], "invalid"],
+  ])("removing %s", async (_, edit, verdict) => {
+    expect(await verdictAfter(edit)).toBe(verdict);
+  });
+});
