@@ -187,7 +187,7 @@ describe("removing observations from a run with a stale read", () => {
 
 describe("runs that cannot show linearizability", () => {
   test("a workload without reads omits the property", async () => {
-    const states = statesOf(await run(undefined, { operations: { put: 1 } }));
+    const states = statesOf(await run(undefined, { operations: { put: 1 }, killAtMs: null }));
     expect(states).toEqual({ verdict: "pass", durability: "held", convergence: "held" });
   });
 
