@@ -27,11 +27,16 @@ export const figureText = ({ value, format }: KeyFigure): string => (value === u
 
 /** The five or six numbers a reader looks for first; none when results are damaged. */
 export function keyFigures(
-  { metrics, operations }: Pick<Summary, "metrics" | "operations">,
+  { metrics, operations, properties = [] }: Pick<Summary, "metrics" | "operations" | "properties">,
   mostOperations = 2,
 ): KeyFigure[] {
   const all = Object.entries(operations);
   const { success_ratio, failover } = metrics;
+  // A checker that observed nothing counts 0 violations, which would read as evidence.
+  const isUnproved = (name: string): boolean => {
+    const own = properties.filter(({ checker }) => checker === name);
+    return own.length > 0 && own.every(({ state }) => state === "unknown" || state === "not-checked");
+  };
   const figures: (KeyFigure | false)[] = [
     { name: "achieved rate", value: all.reduce((sum, [, one]) => sum + one.achieved_rate, 0), format: formatRate },
     success_ratio !== undefined && { name: "success ratio", value: success_ratio, format: formatRatio },
@@ -47,6 +52,7 @@ export function keyFigures(
         format: formatMs,
       },
     ...allCheckers()
+      .filter(({ name }) => !isUnproved(name))
       .flatMap((checker) => Object.entries(checker.metrics))
       .map(([metric, { kind, keyFigure }]) => {
         const value = metrics[metric];

@@ -80,9 +80,12 @@ p + p { margin-top: 0.6rem; }
 .open { color: var(--muted); }
 .state { font-weight: 600; white-space: nowrap; }
 p .state { white-space: normal; }
+.verdict:is(.pass, .fail) #objectives caption { position: absolute; clip-path: inset(50%); }
+.verdict .lead { max-width: none; }
+section + .figure-row { margin-top: 2.75rem; padding-top: 1.5rem; border-top: 1px solid var(--rule); }
 #objectives .scroll { margin-top: 1.25rem; }
 #objectives :is(tbody th, td) { padding-block: 0.3rem; }
-#objectives tbody th { width: 34%; overflow-wrap: anywhere; }
+#objectives tbody th { width: 40%; overflow-wrap: anywhere; }
 #objectives td:last-child { overflow-wrap: anywhere; }
 .verdict .advice { color: var(--muted); margin-top: 0.75rem; overflow-wrap: anywhere; }
 .reasons { list-style: none; padding: 0; margin-top: 1.25rem; max-width: 42rem; }

@@ -3,6 +3,7 @@ import { failureAdvice, orderedReasons } from "../../../analysis/report/advice.t
 import { conclusion } from "../../../analysis/report/conclusion.ts";
 import { renderJunit } from "../../../analysis/report/junit.ts";
 import { renderMarkdown } from "../../../analysis/report/markdown.ts";
+import { keyFigures } from "../../../analysis/report/opening.ts";
 import { renderReport } from "../../../analysis/report/page.ts";
 import { namesAgainst, requirementsOf } from "../../../analysis/report/requirements.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
@@ -198,6 +199,13 @@ describe("the sentence, the rows and the first evidence are together and in this
       expect(text.split("aa and bb")).toHaveLength(2);
     }
   });
+});
+
+test("key figures omit a count without evidence, and a failover that did not occur", () => {
+  const namesOf = (changes: Partial<Summary>) => keyFigures({ ...passed, ...changes }).map(({ name }) => name);
+  expect(namesOf({})).toEqual(expect.arrayContaining(["writes lost", "longest failover"]));
+  expect(namesOf({ properties: [{ ...unknown, checker: "durability" }] })).not.toContain("writes lost");
+  expect(namesOf({ metrics: { failover: 0 } })).not.toContain("longest failover");
 });
 
 test("JUnit has a case for each property, and no such suite for an older run", () => {
