@@ -7,16 +7,16 @@ import { type Finding, found, orMore } from "./fixes.ts";
 import { memberProblems } from "./link-problems.ts";
 import type { AnySystem } from "./systems/index.ts";
 
-/** The ports and the connector that requests can name. Only systems that an experiment describes have them. */
+/** The ports and the connector that requests can name. Only a custom network has them. */
 const clientSchema = z.object({
-  ports: z.record(z.string(), z.unknown()).catch({}),
+  ports: z.record(z.string(), z.unknown()).default({}),
   connector: z.unknown().optional(),
 });
 
 /** Refuses requests that could not be sent or answered. */
 export function requestProblems({ network, workload, actions, faults }: Experiment, system: AnySystem): Finding[] {
   const members = system.members(network);
-  const { ports, connector } = clientSchema.parse(system.client?.(network) ?? {});
+  const { ports, connector } = clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});
   const isAll = (target: WrittenTarget) =>
     ("share" in target ? countOfShare(target.share, members) : countOfTarget(target)) >= members;
   const intersect = (one: WrittenTarget, other: WrittenTarget) =>

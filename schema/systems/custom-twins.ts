@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { type Finding, found } from "../fixes.ts";
+import { mostPods } from "../member-pods.ts";
 import { twinsOfProblem, twinsOfSchema, type Validators, weightsSchema } from "../validators.ts";
 
 export const twinsSchema = z
@@ -25,15 +26,20 @@ export const twinsSchema = z
     examples: [{ of: [0] }],
   });
 
+/** The number of members. The `network` section uses the same schema, so the two cannot accept different values. */
+export const membersSchema = z.int().min(1).max(mostPods).default(3).meta({ description: "Pods.", unit: "pods" });
+
 const validatorsSchema = z.object({
-  replicas: z.int().min(1).max(100).catch(3),
-  weights: weightsSchema.optional().catch(undefined),
-  twins: z.object({ of: twinsOfSchema }).optional().catch(undefined),
+  replicas: membersSchema,
+  weights: weightsSchema.optional(),
+  twins: z.object({ of: twinsOfSchema }).optional(),
 });
 
-/** Returns the validators of a section, which may not have been checked yet. */
+/** Returns the validators of a section that may not have been validated yet. Invalid fields yield no validators. */
 export function validatorsIn(section: object): Validators {
-  const { replicas, weights, twins } = validatorsSchema.parse(section);
+  const { data } = validatorsSchema.safeParse(section);
+  if (data === undefined) return { weights: [], twins: [] };
+  const { replicas, weights, twins } = data;
   return { weights: Array.from({ length: replicas }, (_, ordinal) => weights?.[ordinal] ?? 1), twins: twins?.of ?? [] };
 }
 

@@ -22,7 +22,7 @@ import {
 import { operationSchema, prepareSchema, roleSchema } from "./custom-requests.ts";
 import { setupProblems, setupSchema } from "./custom-setup.ts";
 import { textWarnings } from "./custom-texts.ts";
-import { twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
+import { membersSchema, twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
 import { defineSystem, keyDistribution, nodeSelectorTerms } from "./system.ts";
 
 const operationName = z.string().regex(/^[a-z][a-z0-9_]{0,31}$/, {
@@ -38,7 +38,7 @@ const network = z
     system: z.literal("custom"),
     ...podFields,
     image,
-    replicas: replicas.default(3),
+    replicas: membersSchema,
     setup: setupSchema.optional(),
     weights: weightsSchema.optional(),
     twins: twinsSchema.optional(),

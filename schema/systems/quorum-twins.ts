@@ -1,18 +1,19 @@
 import { z } from "zod";
 import { type Finding, found } from "../fixes.ts";
-import { twinsOfProblem, twinsOfSchema, type Validators } from "../validators.ts";
-import { type QuorumSection, validatorsOf } from "./quorum-network.ts";
+import { twinsOfProblem, type Validators } from "../validators.ts";
+import { type QuorumSection, quorumNetwork, validatorsOf } from "./quorum-network.ts";
 
-const count = z.int().min(1).max(100);
-const validatorsSchema = z.object({
-  nodes: count.catch(4),
-  validators: count.optional().catch(undefined),
-  twins: z.object({ of: twinsOfSchema }).optional().catch(undefined),
-});
+const { shape } = quorumNetwork;
+const validatorsSchema = z.object({ nodes: shape.nodes, validators: shape.validators, twins: shape.twins });
 
-/** Returns the validators of a section, which may not have been checked yet. Observers have no weight. */
+/**
+ * Returns the validators of a section that may not have been validated yet. Invalid fields yield no validators. Observers have no
+ * weight.
+ */
 export function validatorsIn(section: object): Validators {
-  const { nodes, validators = nodes, twins } = validatorsSchema.parse(section);
+  const { data } = validatorsSchema.safeParse(section);
+  if (data === undefined) return { weights: [], twins: [] };
+  const { nodes, validators = nodes, twins } = data;
   return { weights: Array.from({ length: nodes }, (_, one) => (one < validators ? 1 : 0)), twins: twins?.of ?? [] };
 }
 

@@ -57,6 +57,13 @@ actions: [{at: 5s, request: {${request}}}]`,
   return { send, received, saved, context };
 }
 
+test("a request is not sent without the ports of a custom network", async () => {
+  const { send, received, context } = await scene(`target: {ordinals: [0]}, ${vote}`, accepted);
+  context.spec.system = "custom";
+  await expect(send()).rejects.toThrow("ports");
+  expect(received).toEqual([]);
+});
+
 test("each target member receives the request once, and its response is the proof", async () => {
   const { send, received, context } = await scene(
     `target: {ordinals: [0, 2]}, ${vote}, ok: json.result.code == 0`,

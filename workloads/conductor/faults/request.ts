@@ -46,10 +46,10 @@ export async function sendRequest(
 }
 
 /** Returns a function that sends the request to one member and describes the result without secrets. */
-function compileSend({ request: planned, timeoutMs }: PlannedRequest, { parameters }: RunSpec) {
+function compileSend({ request: planned, timeoutMs }: PlannedRequest, { system, parameters }: RunSpec) {
   const request = singleRequestSchema.parse(planned);
   // Only a custom network has named ports and a connector. All others are reached at the URLs of their endpoints.
-  const client = clientSchema.safeParse(parameters).data ?? { ports: {}, operations: {} };
+  const client = system === "custom" ? clientSchema.parse(parameters) : { ports: {}, operations: {} };
   const ask = compileAskOnce(request, client, timeoutMs);
   const meaningOf = compileMeaning(request);
   const excerpt = compileExcerpt([request, ...Object.values(client.operations)].flatMap(secretHeaderValues));
