@@ -39,8 +39,9 @@ describe.skipIf(!cluster.available)("a search for faults", () => {
     const outcome = await orrery(args, cluster.environment());
     expect(outcome.code, outcome.stderr).toBe(1);
     expect(outcome.stdout).toContain("different-data");
-    const { faults } = (await loadExperiment(join(found, "different-data.yaml"))).experiment;
+    const { faults, recover } = (await loadExperiment(join(found, "different-data.yaml"))).experiment;
     expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(["kill"]));
+    expect(recover).toBe(15_000);
   });
 
   test.each(isFullLength ? known : [])(
