@@ -2,6 +2,14 @@ import { sidesOf, type Validators } from "../validators.ts";
 
 type Sides = readonly [number[], number[]];
 
+/** The number of members by their weight, their number of pods, and how many of these are on the first side. */
+type Shape = Readonly<Record<string, number>>;
+
+const keyOf = (shape: Shape): string => String(Object.entries(shape).sort());
+
+const distinct = <Item>(all: readonly Item[], key: (item: Item) => string): Item[] =>
+  [...Map.groupBy(all, key).values()].flatMap((same) => same.slice(0, 1));
+
 /** Bounds the work for networks with many different weights. */
 const mostCandidates = 2_000;
 const mostPartitions = 8;
@@ -15,27 +23,36 @@ export function twinPartitions(validators: Validators): Sides[] {
   const { weights, twins } = validators;
   const podsOf = (member: number): number[] =>
     twins.includes(member) ? [member, weights.length + twins.indexOf(member)] : [member];
-  const countOn = (side: readonly number[], member: number): number =>
-    podsOf(member).filter((pod) => side.includes(pod)).length;
-  const shapeOf = (sides: Sides): string =>
-    String(weights.map((weight, member) => [weight, ...sides.map((side) => countOn(side, member))].join(" ")).sort());
-  const classOf = ([one, other]: Sides): string => String([shapeOf([one, other]), shapeOf([other, one])].sort());
-  const distinct = (all: readonly Sides[], keyOf: (sides: Sides) => string): Sides[] =>
-    [...Map.groupBy(all, keyOf).values()].flatMap((same) => same.slice(0, 1));
+  const countsOn = (side: readonly number[]): number[] => {
+    const pods = new Set(side);
+    return weights.map((_, member) => podsOf(member).filter((pod) => pods.has(pod)).length);
+  };
+  const withMember = (shape: Shape, count: number, member: number): Shape => {
+    const group = `${weights[member]} ${podsOf(member).length} ${count}`;
+    return { ...shape, [group]: (shape[group] ?? 0) + 1 };
+  };
+  const classOf = (sides: Sides): string =>
+    String(sides.map((side) => keyOf(countsOn(side).reduce(withMember, {}))).sort());
   const lighterSide = (sides: Sides): number =>
-    Math.min(...sides.map((side) => weights.reduce((sum, weight, one) => sum + (countOn(side, one) && weight), 0)));
+    Math.min(
+      ...sides.map((side) => countsOn(side).reduce((sum, count, one) => sum + (count && (weights[one] ?? 0)), 0)),
+    );
 
-  let candidates: Sides[] = [[[], []]];
+  // Each candidate carries its shape, because computing it from the sides takes too long for hundreds of members.
+  let candidates: { readonly sides: Sides; readonly shape: Shape }[] = [{ sides: [[], []], shape: {} }];
   for (const member of new Set([...twins, ...weights.keys()])) {
     const pods = podsOf(member);
-    const extended = candidates.flatMap(([one, other]) =>
-      (pods.length > 1 ? [1, 2, 0] : [1, 0]).map(
-        (count): Sides => [one.concat(pods.slice(0, count)), other.concat(pods.slice(count))],
-      ),
+    const extended = candidates.flatMap(({ sides: [one, other], shape }) =>
+      (pods.length > 1 ? [1, 2, 0] : [1, 0]).map((count) => ({
+        sides: [one.concat(pods.slice(0, count)), other.concat(pods.slice(count))] as const,
+        shape: withMember(shape, count, member),
+      })),
     );
-    candidates = distinct(extended, shapeOf).slice(0, mostCandidates);
+    candidates = distinct(extended, ({ shape }) => keyOf(shape)).slice(0, mostCandidates);
   }
-  const separating = candidates.filter(([one]) => twins.some((member) => countOn(one, member) === 1));
+  const separating = candidates
+    .map(({ sides }) => sides)
+    .filter(([one]) => countsOn(one).some((count, member) => count === 1 && twins.includes(member)));
   return distinct([sidesOf(validators), ...separating], classOf)
     .slice(1)
     .map((sides) => ({ sides, weight: lighterSide(sides) }))
