@@ -185,6 +185,8 @@ export interface BuiltInChecker<Observations = unknown>
   };
   /** A run of a fault search is inconclusive if a property of this checker was not checked, unless it is waived. */
   readonly isRequiredBySearch?: true;
+  /** Returns the properties that a run of the fault search waives, because only other faults than these could show them. */
+  waivedInSearch?(system: AnySystem, faults: readonly Readonly<Record<string, unknown>>[]): readonly string[];
   /** Reads the observations of one worker from its files. */
   read?(files: WorkerFiles): Promise<Observations>;
   /** Returns undefined if the run has nothing to check. */

@@ -15,7 +15,12 @@ network:
   volume: { path: /data }
   chain:
     head: { get: /status, height: json.result.sync_info.latest_block_height }
-    block: { get: "/block?height={height}", hash: json.result.block_id.hash, transactions: json.result.block.data.txs }
+    block:
+      get: "/block?height={height}"
+      hash: json.result.block_id.hash
+      parent: json.result.block.header.last_block_id.hash
+      height: json.result.block.header.height
+      transactions: json.result.block.data.txs
     final: head
   operations:
     send: # waits for the block: broadcast_tx_sync would acknowledge transactions that a killed member's mempool loses

@@ -30,6 +30,8 @@ network:
       post: /
       json: { jsonrpc: "2.0", id: 1, method: eth_getBlockByNumber, params: ["{height.hex()}", false] }
       hash: json.result.hash
+      parent: json.result.parentHash
+      height: json.result.number
       transactions: json.result.transactions
     final: { depth: 6 }
   operations:

@@ -201,7 +201,11 @@ export const runSpecSchema = z.strictObject({
   /** The members' blocks are watched, and the transactions of `operations` are looked up; absent where they are not. */
   chain: z
     .strictObject({
-      ...{ depth: z.int().min(0), settleMs: z.number().positive(), operations: z.array(z.string()) },
+      depth: z.int().min(0),
+      settleMs: z.number().positive(),
+      operations: z.array(z.string()),
+      /** The experiment waives a property that conflicting final blocks violate, so they do not stop the run. */
+      allowsConflicts: z.literal(true).optional(),
       /** The blocks are the entries of a replicated log, so a hash does not cover earlier blocks. */
       isLog: z.literal(true).optional(),
     })

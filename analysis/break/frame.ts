@@ -6,6 +6,7 @@ import { faultTraits, memberFaultKinds } from "../../schema/faults.ts";
 import { yamlText } from "../../schema/fix-text.ts";
 import { parseMetric } from "../../schema/metrics.ts";
 import type { Objective } from "../../schema/objectives.ts";
+import type { WrittenFault } from "../../schema/study/fault-choices.ts";
 import type { FaultSearchRange } from "../../schema/study/load.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { type Frame, seconds } from "./schedule.ts";
@@ -57,8 +58,17 @@ export function frameOf(experiment: Experiment, search?: Pick<FaultSearchRange, 
       objectives: listText([...objectivesOf(experiment).map(writtenObjective), anySuccessRatio]),
     },
     ...(load && { load }),
+    ...waivers(experiment),
     ...fewerMembers(experiment),
   };
+}
+
+/** Some properties need a certain fault. Runs that try other faults waive them, or none of these runs would count. */
+function waivers({ network, waive = [] }: Experiment): Pick<Frame, "waive"> {
+  const system = systemOf(network);
+  const waivedWith = (faults: readonly WrittenFault[]) =>
+    checkersOf(system).flatMap((checker) => checker.waivedInSearch?.(system, faults) ?? []);
+  return waivedWith([]).length === 0 ? {} : { waive: (faults) => [...new Set([...waive, ...waivedWith(faults)])] };
 }
 
 /** With fewer, the others are no majority while one is away. */

@@ -33,6 +33,8 @@ export interface Schedule {
 export interface Frame {
   /** The same in every run. */
   readonly settings: Settings;
+  /** Returns the properties that a run with these faults waives; absent if it is always those of the experiment. */
+  readonly waive?: (faults: readonly WrittenFault[]) => readonly string[];
   /** Path of the field that says how much load there is, its number and its unit; absent where it is no single number. */
   readonly load?: { readonly path: string; readonly amount: number; readonly unit: string };
   /** The experiment with the fewest members that can be tried, and the path of the field for it; absent where it has no more. */
@@ -60,6 +62,7 @@ export function settingsOf({ faults, measureMs, load, members, repeat }: Schedul
   return {
     ...frame.settings,
     faults: faults.length === 0 ? "[]" : faults.map((fault) => `- ${yamlText(writtenFault(fault, repeat))}\n`).join(""),
+    ...(frame.waive && { waive: yamlText(frame.waive(faults.map(({ choice }) => choice.fault))) }),
     "workload.phases.measure": `${Math.ceil(measureMs / 1000)}s`,
     ...(load === 1 || path === "" ? {} : { [path]: `${Math.max(1, Math.round(amount * load))}${unit}` }),
     ...(members !== undefined && frame.smaller && { [frame.smaller.path]: String(members) }),

@@ -54,7 +54,11 @@ function shortagesOf({ result }: WorkerData): Shortages {
 }
 
 /** True when drivers or their nodes were short of CPU in at least half of a stretch; ms since 1970. */
-export function wasShortOfCpu({ workers, startAtMs }: MeasuredRun, fromMs: number, toMs: number): boolean {
+export function wasShortOfCpu(
+  { workers, startAtMs }: Pick<MeasuredRun, "workers" | "startAtMs">,
+  fromMs: number,
+  toMs: number,
+): boolean {
   const seconds = workers.flatMap((worker) =>
     [...shortagesOf(worker)].filter(([at]) => at * 1000 >= fromMs - startAtMs - 1000 && at * 1000 < toMs - startAtMs),
   );

@@ -1,9 +1,9 @@
-import { formatMs, plural } from "../../analysis/report/format.ts";
-import { isOnLinks } from "../../schema/link-set.ts";
-import type { Endpoint, FaultEvidence } from "../../schema/run.ts";
+import { formatMs, formatTenths, plural } from "../../analysis/report/format.ts";
+import type { Endpoint } from "../../schema/run.ts";
 import { pollEveryMs } from "./checker.ts";
-import type { Peak, Timeline } from "./heights.ts";
+import type { Sighting, Timeline } from "./heights.ts";
 import { type ChainRun, type Findings, fixes, listOf, timeOf } from "./run.ts";
+import { hasWaitedInFull, middleOfWait, never, releasesOf, whyNotWaited } from "./wait.ts";
 
 /** How far one member was behind the others. */
 export interface MemberProgress {
@@ -12,43 +12,65 @@ export interface MemberProgress {
   readonly lag: number;
   /** Infinity if the member did not catch up. */
   readonly catchUpMs: number;
+  /** The height in which the member was behind at the end. */
+  readonly behindIn: Measure | undefined;
 }
 
-/** The network's heights, and the final height that every member must reach after the load. */
-export interface Network {
-  readonly heads: Peak;
-  readonly finals: Peak;
-  readonly target: number;
+type Measure = "head" | "final";
+type Heights = Pick<Sighting, Measure>;
+
+/** Returns the greatest heights that members reported at a time. They can be lower than earlier ones. */
+function highestAt({ timelines }: ChainRun, atMs = never): Heights {
+  const sightings = timelines.map((timeline) => timeline.at(atMs));
+  return {
+    head: Math.max(...sightings.map(({ head }) => head)),
+    final: Math.max(...sightings.map(({ final }) => final)),
+  };
 }
 
-const never = Number.POSITIVE_INFINITY;
-
-/** Returns when each fault stopped holding a member back. A fault that should have acted on the member but did not never ends. */
-export function releasesOf(faults: readonly FaultEvidence[], ordinal?: number): number[] {
-  return faults.flatMap(({ actedAtMs, forMs = 0, healedAtMs, members, target, ...fault }) => {
-    if (actedAtMs === null)
-      return target && "ordinals" in target && target.ordinals.includes(ordinal ?? -1) ? never : [];
-    if (isOnLinks(fault)) return healedAtMs ?? never;
-    const hit = members.filter((member) => member.ordinal === (ordinal ?? member.ordinal));
-    return hit.map(({ goneAtMs }) => Math.max(actedAtMs, goneAtMs ?? 0) + forMs);
+/**
+ * Measures the progress of each member. A member must reach the heights that the network had when the load ended, and must not stand
+ * still while the network advances afterwards. The head counts as well as the final height, which may move only once per epoch.
+ */
+export function progressOf(run: ChainRun): MemberProgress[] {
+  const { all, settings } = run;
+  const atEnd = highestAt(run);
+  const afterLoad = highestAt(run, all.waitFromMs);
+  const inMiddle = highestAt(run, middleOfWait(all));
+  const isComplete = hasWaitedInFull(run, all);
+  // With finality by depth, the final height follows from the head.
+  const measures: Measure[] = settings.depth > 0 ? ["head"] : ["final", "head"];
+  return run.spec.endpoints.map((endpoint, place) => {
+    const timeline = run.timelines[place] as Timeline;
+    const last = timeline.at();
+    const isBehind = (measure: Measure): boolean => {
+      const reached = last[measure];
+      if (reached >= atEnd[measure]) return false;
+      const hasLeft = last.state !== "ok" && last.atMs <= (isComplete ? middleOfWait(all) : all.waitFromMs);
+      const standsStill =
+        isComplete && reached < inMiddle[measure] && reached <= timeline.at(middleOfWait(all))[measure];
+      return reached < afterLoad[measure] || hasLeft || standsStill;
+    };
+    const behindIn = measures.find(isBehind);
+    const { lag, catchUpMs } = lagOf(run, endpoint, timeline);
+    return { endpoint, timeline, lag, catchUpMs: behindIn === undefined ? catchUpMs : never, behindIn };
   });
 }
 
-/** Returns why the wait after the load proves nothing, if the run was stopped or a fault lasted far into the wait. */
-export function whyNotWaited({ all, settings }: ChainRun, releases: readonly number[]): string | undefined {
-  if (all.isInterrupted) return "the run was stopped early";
-  return releases.some((atMs) => atMs > all.waitFromMs + settings.settleMs / 2) ? "a fault had not ended" : undefined;
-}
-
 /** A member is behind while it lacks a block that another member had a second earlier. The second absorbs the polling interval. */
-export function progressOf(run: ChainRun, endpoint: Endpoint, timeline: Timeline, network: Network): MemberProgress {
-  const { heads, target } = network;
+function lagOf(run: ChainRun, { ordinal }: Endpoint, timeline: Timeline): Pick<MemberProgress, "lag" | "catchUpMs"> {
+  const { heads } = run;
   const slackMs = Math.max(1_000, 2 * pollEveryMs(run.spec.endpoints.length));
-  const releases = releasesOf(run.faults, endpoint.ordinal);
-  let [lag, catchUpMs, behindSinceMs] = [0, 0, never];
+  const releases = releasesOf(run.faults, ordinal);
+  // A chain with a large first height has no blocks below it.
+  const floor = run.all.startHeight === 0 ? run.startHeight : 0;
+  let lag = 0;
+  let catchUpMs = 0;
+  let behindSinceMs = never;
   const caughtUp = (atMs: number): void => {
     const fromMs = Math.max(behindSinceMs, ...releases.filter((releaseMs) => releaseMs <= atMs));
-    [catchUpMs, behindSinceMs] = [Math.max(catchUpMs, atMs - fromMs), never];
+    catchUpMs = Math.max(catchUpMs, atMs - fromMs);
+    behindSinceMs = never;
   };
   for (let index = 0; index < timeline.length; index += 1) {
     const { atMs, head } = timeline.sighting(index);
@@ -57,76 +79,90 @@ export function progressOf(run: ChainRun, endpoint: Endpoint, timeline: Timeline
     if (dueMs > atMs) caughtUp(atMs);
     if (dueMs >= untilMs) continue;
     behindSinceMs = Math.min(behindSinceMs, Math.max(atMs, dueMs));
-    lag = Math.max(lag, heads.at(untilMs - slackMs) - Math.max(0, head));
+    lag = Math.max(lag, heads.at(untilMs - slackMs) - Math.max(floor, head));
   }
   caughtUp(run.all.endMs);
-  const last = timeline.at();
-  // A member that stopped answering after it had reached the target was waited for to the end.
-  const hasLeft =
-    last.state !== "ok" && last.atMs <= run.all.waitFromMs && last.final < network.finals.at(run.all.endMs);
-  return { endpoint, timeline, lag, catchUpMs: last.final < target || hasLeft ? never : catchUpMs };
+  return { lag, catchUpMs };
 }
 
 /** Adds the members that did not catch up to the findings: as a violation if that is certain, and otherwise as a doubt. */
-export function judgeCatchUp(
-  run: ChainRun,
-  members: readonly MemberProgress[],
-  { finals, target }: Network,
-  found: Findings,
-) {
-  const { endMs, waitFromMs } = run.all;
-  const isAnyAnswering = members.some(({ timeline, catchUpMs }) => catchUpMs < never && timeline.at().state === "ok");
-  const stuck = members.filter(({ endpoint, timeline, catchUpMs }) => {
-    const { pod, ordinal } = endpoint;
-    const [last, middleMs] = [timeline.at(), (waitFromMs + endMs) / 2];
-    if (catchUpMs < never) {
-      const text = `${pod} did not report its height when the run ended: ${last.problem}.`;
-      if (last.state !== "ok") found.warnings.push({ text, fix: "Read the member's log." });
-      return false;
+export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], found: Findings): void {
+  const stuck: MemberProgress[] = [];
+  for (const member of members) {
+    const { endpoint, timeline, lag, catchUpMs, behindIn } = member;
+    found.metrics[`block_lag.${endpoint.ordinal}`] = lag;
+    found.metrics[`catch_up_time.${endpoint.ordinal}`] = catchUpMs;
+    const { state, problem } = timeline.at();
+    const why = behindIn === undefined ? undefined : whyNotStuck(run, member, behindIn, members);
+    if (why !== undefined) {
+      const text = `${endpoint.pod} was behind when the run ended, but ${why}.`;
+      found.unknown.push({ text, fix: fixes.settle, property: "catch-up" });
+    } else if (behindIn !== undefined) stuck.push(member);
+    else if (state !== "ok") {
+      const text = `${endpoint.pod} did not report its height when the run ended: ${problem}.`;
+      found.warnings.push({ text, fix: "Read the member's log." });
     }
-    const gained = last.final - timeline.at(middleMs).final;
-    const isUnreadable = last.state === "unreadable" || (last.state === "no-final" && last.head >= target);
-    const why =
-      whyNotWaited(run, releasesOf(run.faults, ordinal)) ??
-      (isUnreadable ? `its answer could not be read: ${last.problem}` : undefined) ??
-      (isAnyAnswering ? undefined : "no member that was up to date answered at the end") ??
-      (last.state === "ok" && gained > finals.at(endMs) - finals.at(middleMs) ? "it was still catching up" : undefined);
-    if (why !== undefined)
-      found.unknown.push({ text: `${pod} was behind when the run ended, but ${why}.`, fix: fixes.settle });
-    return why === undefined;
-  });
+  }
+  const longestMs = Math.max(...members.map(({ catchUpMs }) => catchUpMs));
   found.metrics.stuck_members = stuck.length;
-  for (const { endpoint, lag, catchUpMs } of members)
-    Object.assign(found.metrics, {
-      [`block_lag.${endpoint.ordinal}`]: lag,
-      [`catch_up_time.${endpoint.ordinal}`]: catchUpMs,
-    });
   found.metrics.block_lag = Math.max(...members.map(({ lag }) => lag));
-  found.metrics.catch_up_time = Math.max(...members.map(({ catchUpMs }) => catchUpMs));
-  const [first] = stuck;
-  if (first === undefined) return;
-  const last = first.timeline.at();
-  const where = last.state === "silent" ? "did not answer" : `was at final height ${Math.max(0, last.final)}`;
+  found.metrics.catch_up_time = longestMs;
+  if (stuck.length > 0) found.violations.push(describeStuck(run, stuck));
+  else if (members.length === 1) found.notApplicable.push("catch-up");
+  else {
+    const reached = Math.min(...members.map(({ timeline }) => timeline.at().head));
+    const slowest = longestMs > 0 ? `; the slowest was behind for ${formatTenths(longestMs)}` : "";
+    found.held["catch-up"] = `${plural(members.length, "member")} reached ${run.terms.height} ${reached}${slowest}`;
+  }
+}
+
+function whyNotStuck(
+  run: ChainRun,
+  { endpoint, timeline }: MemberProgress,
+  measure: Measure,
+  members: readonly MemberProgress[],
+): string | undefined {
+  const { all } = run;
+  const last = timeline.at();
+  const whyNot = whyNotWaited(run, endpoint.ordinal);
+  if (whyNot !== undefined) return whyNot;
+  const hasHead = last.head >= highestAt(run, all.waitFromMs).head;
+  if (last.state === "unreadable" || (last.state === "no-final" && hasHead))
+    return `its answer could not be read: ${last.problem}`;
+  if (!members.some((other) => other.behindIn === undefined && other.timeline.at().state === "ok"))
+    return "no member that was up to date answered at the end";
+  if (!hasWaitedInFull(run, all)) return "the wait after the load ended early";
+  const middleMs = middleOfWait(all);
+  const isGaining = (one: Measure): boolean =>
+    last[one] - timeline.at(middleMs)[one] > Math.max(0, highestAt(run)[one] - highestAt(run, middleMs)[one]);
+  return last.state === "ok" && (isGaining(measure) || (!hasHead && isGaining("head")))
+    ? "it was still catching up"
+    : undefined;
+}
+
+function describeStuck(run: ChainRun, stuck: readonly MemberProgress[]): Findings["violations"][number] {
+  const { terms } = run;
+  const { endpoint, timeline, behindIn = "head" } = stuck[0] as MemberProgress;
+  const last = timeline.at();
+  const height = `${behindIn === "final" ? terms.finalHeight : terms.height} ${Math.max(0, last[behindIn])}`;
+  const where = last.state === "silent" ? "did not answer" : `was at ${height}`;
   const cause = `${listOf(stuck.map(({ endpoint }) => endpoint.pod))} never caught up`;
   const rows = stuck.slice(0, 10).map(({ endpoint, timeline }) => {
     const { head, final, atMs, problem } = timeline.at();
-    return [
-      endpoint.pod,
-      ...[head, final].map((one) => (one < 0 ? "–" : String(one))),
-      timeOf(run, atMs),
-      problem || "–",
-    ];
+    const heights = [head, final].map((one) => (one < 0 ? "–" : String(one)));
+    return [endpoint.pod, ...heights, timeOf(run, atMs), problem || "–"];
   });
-  const detail = `${formatMs(run.settings.settleMs)} after the load, ${stuck.length > 1 ? first.endpoint.pod : "it"} ${where} while the chain was at ${finals.at(endMs)}`;
-  found.violations.push({
+  const subject = stuck.length > 1 ? endpoint.pod : "it";
+  const detail = `${formatMs(run.settings.settleMs)} after the load, ${subject} ${where} while the ${terms.chain} was at ${highestAt(run)[behindIn]}`;
+  return {
     kind: "stuck-member",
-    cause: `${cause}: ${detail}`,
+    cause,
     text: `${cause}: ${detail}`,
-    atMs: Math.round(Math.min(last.atMs, waitFromMs) - run.measureFromMs),
+    atMs: Math.round(Math.min(last.atMs, run.all.waitFromMs) - run.measureFromMs),
     proof: {
       caption: `${plural(stuck.length, "member")} behind`,
       heads: ["member", "head:", "final:", "since:", "error"],
       rows,
     },
-  });
+  };
 }

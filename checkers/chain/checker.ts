@@ -3,12 +3,17 @@ import type { MeasuredSystem } from "../../schema/metrics.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import type { Observed } from "./read.ts";
 import { chainTables } from "./tables.ts";
+import { chainTerms, propertyTitles } from "./terms.ts";
 
 /** Returns the time between two requests for a member's height. All members together get at most 100 per second. */
 export const pollEveryMs = (members: number): number => Math.max(200, 10 * members);
 const defaultSettleMs = 60_000;
 /** The time for reading the last blocks after the wait. */
 export const finishLimitMs = 15_000;
+/** A height that a member reports this soon after it has started to answer may be old, and is no evidence of progress. */
+export const returningMs = 1_000;
+/** The prefix of the hash that stands for "no entry" at a position of a log. */
+export const noEntryPrefix = "none@";
 
 const transactionsOf = ({ judged, writes = [] }: MeasuredSystem) => judged?.lost_transactions ?? writes;
 
@@ -20,9 +25,10 @@ export const chain: BuiltInChecker<Observed | null> = {
   title: "Chain",
   check: { name: "chain", title: "Were enough blocks and transactions read to judge the chain?" },
   appliesTo: ({ hasBlocks }) => hasBlocks === true,
+  properties: Object.fromEntries(Object.entries(propertyTitles(chainTerms)).map(([name, title]) => [name, { title }])),
   metrics: {
-    forked_heights: count("heights at which two members had different final blocks"),
-    changed_final_blocks: count("heights at which a member replaced a final block"),
+    forked_heights: count("heights at which two members had different final blocks, or only one had a block"),
+    changed_final_blocks: count("heights at which a member replaced a final block, or all members lost it"),
     stuck_members: count("members that did not catch up after the load"),
     duplicate_transactions: count("transactions that are in the final chain more often than they were sent"),
     lost_transactions: {
@@ -47,19 +53,42 @@ export const chain: BuiltInChecker<Observed | null> = {
   violations: {
     "forked-chain": {
       description: "Members finalized different blocks.",
+      property: "agreement",
       metric: "forked_heights",
       max: 0,
       strict: true,
     },
     "changed-final-block": {
-      ...{ metric: "changed_final_blocks", max: 0, strict: true },
-      description: "A block that counted as final was replaced.",
+      description: "A block that counted as final was replaced or lost.",
+      property: "retention",
+      metric: "changed_final_blocks",
+      max: 0,
+      strict: true,
     },
-    "lost-entries": { description: "The log lost acknowledged entries.", metric: "lost_entries", max: 0 },
-    "stuck-member": { description: "A member did not catch up.", metric: "stuck_members", max: 0 },
+    "stalled-chain": { description: "The chain stopped finalizing blocks.", property: "recovery" },
+    "stuck-member": {
+      description: "A member did not catch up.",
+      property: "catch-up",
+      metric: "stuck_members",
+      max: 0,
+    },
+    "lost-entries": {
+      description: "The log lost acknowledged entries.",
+      property: "inclusion",
+      metric: "lost_entries",
+      max: 0,
+    },
+    "lost-transactions": {
+      description: "Acknowledged transactions are not in the final chain.",
+      property: "inclusion",
+      metric: "lost_transactions",
+      max: 0,
+    },
     "duplicate-transaction": {
-      ...{ metric: "duplicate_transactions", max: 0 },
       description: "A transaction that was sent once is in the final chain twice.",
+      property: "uniqueness",
+      metric: "duplicate_transactions",
+      max: 0,
     },
   },
   metricFamily: {
@@ -80,6 +109,10 @@ export const chain: BuiltInChecker<Observed | null> = {
   stall: {
     waitMs: ({ network }, system) => system.finality?.(network).settle ?? defaultSettleMs,
   },
+  waivedInSearch: ({ validators }, faults) =>
+    validators?.twins.length && faults.every(({ kind, links }) => kind !== "partition" || links !== "twins")
+      ? ["twins"]
+      : [],
   whyNotCompared: ({ definition }) =>
     definition?.includesWarmup ? undefined : "it is measured by polling; name it with --metric to judge it",
   judgedOperations: ({ subject, percentile }, system) => {
@@ -105,10 +138,12 @@ export const chain: BuiltInChecker<Observed | null> = {
         ? { path: `objectives[${index}]`, rule, fix: { [`objectives[${index}]`]: null } }
         : [];
     }),
-  plan: ({ network }, system) => {
+  plan: ({ network, waive = [] }, system) => {
     const { depth = 0, settle: settleMs = defaultSettleMs } = system.finality?.(network) ?? {};
     const log = system.judged?.lost_entries && ({ isLog: true } as const);
-    const spec = { chain: { depth, settleMs, operations: [...transactionsOf(system)], ...log } };
+    const waived =
+      ["agreement", "retention"].some((name) => waive.includes(name)) && ({ allowsConflicts: true } as const);
+    const spec = { chain: { depth, settleMs, operations: [...transactionsOf(system)], ...log, ...waived } };
     return { spec, afterLoadMs: settleMs + finishLimitMs };
   },
   record: async (worker) => {

@@ -1,3 +1,4 @@
+import { returningMs } from "./checker.ts";
 import type { ChainTable } from "./read.ts";
 
 /** The heights of one member from a time on. */
@@ -11,7 +12,8 @@ export interface Sighting {
 
 /** Returns the index of the first of some sorted values that meets a condition, or their number. */
 function firstIndex(length: number, holds: (index: number) => boolean): number {
-  let [low, high] = [0, length];
+  let low = 0;
+  let high = length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (holds(middle)) high = middle;
@@ -22,19 +24,30 @@ function firstIndex(length: number, holds: (index: number) => boolean): number {
 
 /** The greatest height that any member had reported, over time. */
 export class Peak {
-  readonly steps: { readonly atMs: number; readonly height: number }[] = [];
+  /** A step is not live if its member had only just started to answer, so that the block may be much older. */
+  readonly steps: { readonly atMs: number; readonly height: number; readonly isLive: boolean }[] = [];
 
   constructor(tables: readonly ChainTable<"chain_heads">[], column: "head" | "final") {
     const rises = tables.flatMap(({ rows, data }) => {
       const own: Peak["steps"] = [];
+      const states: { readonly code: number | undefined; readonly sinceMs: number }[] = [];
       for (let row = 0; row < rows; row += 1) {
+        const member = data.member[row] ?? 0;
         const height = data[column][row] ?? -1;
-        if (height > (own.at(-1)?.height ?? -1)) own.push({ atMs: (data.time_us[row] ?? 0) / 1000, height });
+        const atMs = (data.time_us[row] ?? 0) / 1000;
+        if (states[member]?.code !== data.state[row]) states[member] = { code: data.state[row], sinceMs: atMs };
+        const isLive = atMs >= (states[member]?.sinceMs ?? atMs) + returningMs;
+        if (height > (own.at(-1)?.height ?? -1)) own.push({ atMs, height, isLive });
       }
       return own;
     });
     for (const step of rises.sort((one, other) => one.atMs - other.atMs))
       if (step.height > (this.steps.at(-1)?.height ?? -1)) this.steps.push(step);
+  }
+
+  /** The times between two steps. The first step is only the height at which the watch began. */
+  get intervalsMs(): number[] {
+    return this.steps.slice(2).map(({ atMs }, index) => atMs - (this.steps[index + 1]?.atMs ?? 0));
   }
 
   at(atMs: number): number {
@@ -71,9 +84,14 @@ export class Timeline {
     return this.#rows.length;
   }
 
+  *[Symbol.iterator](): Iterator<Sighting> {
+    for (let index = 0; index < this.length; index += 1) yield this.sighting(index);
+  }
+
   /** Before its first sighting, a member is silent. */
   sighting(index: number): Sighting {
-    const [{ data, texts }, row = -1] = [this.#table, this.#rows[index]];
+    const { data, texts } = this.#table;
+    const row = this.#rows[index] ?? -1;
     return {
       atMs: (data.time_us[row] ?? 0) / 1000,
       state: texts.state[data.state[row] ?? -1] ?? "silent",

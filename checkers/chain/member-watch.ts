@@ -1,200 +1,172 @@
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run.ts";
-import type { Clock } from "../../workloads/core/clock.ts";
-import { type BlockReader, NoEntry, UnreadableAnswer } from "../../workloads/core/connector.ts";
+import { sleepUntil } from "../../workloads/core/clock.ts";
+import { UnreadableAnswer } from "../../workloads/core/connector.ts";
+import { GapProofs } from "./gap-proofs.ts";
+import { type BlocksContext, longestGap, MemberBlocks, noBlock, type WatchedMember } from "./member-blocks.ts";
 import type { ChainLog } from "./rows.ts";
 
-/** The latest block is read again this often, because it can be replaced while the height stays the same. */
+/** The latest block is read again this often while the head stays the same. */
 const verifyEveryUs = 2_000_000;
-/** A final block that a member fails to return this often is unknown. */
-const mostAttempts = 3;
-/** Limits the memory for a member that reports an absurd height. */
-const mostQueued = 10_000;
-/** The number of concurrent requests while a log is read again. */
-const readsAtOnce = 4;
+/** After the last poll, the latest final block is requested this often, for at most this long. A rate limit can delay it. */
+const lastRead = { everyUs: 250_000, limitUs: 7_000_000 };
 
-export interface WatchContext {
-  readonly reader: BlockReader;
-  readonly clock: Clock;
+export interface WatchContext extends BlocksContext {
   /** The number of blocks on top of a final block, if the reader has no request for the final height. */
   readonly depth: number;
-  /** Reorgs are recorded only if the log has a table for them. */
+  /** Gaps are proved only if the log has a table for them. */
   readonly log: Pick<ChainLog, "chain_heads" | "chain_blocks"> & Partial<ChainLog>;
   /** Aborts when no more blocks may be read. */
   readonly signal: AbortSignal;
-  /** Receives every block that was read, and returns its hash in the spelling that all members share. */
-  take(height: number, block: Awaited<ReturnType<BlockReader["block"]>>, isFinal: boolean, pod: string): string;
 }
 
-/**
- * Follows the chain of one member.
- *
- * After each change of the head, it reads blocks downward until one has the hash that it had before. A hash covers all earlier
- * blocks, so that walk finds every replaced block. A block counts as final only if it was read after the member had reported it as
- * final; a hash from before a missed reorganization is therefore never mistaken for a fork.
- */
-export class MemberWatch {
+type State = "ok" | "silent" | "unreadable" | "no-final";
+
+/** Polls the heights of one member, and has its blocks read in the background. */
+export class MemberWatch implements WatchedMember {
   readonly endpoint: Endpoint;
   head = -1;
   final = -1;
-  state: "ok" | "silent" | "unreadable" | "no-final" | undefined;
-  /** The last error for a block. */
-  blockProblem: string | undefined;
+  state: State | undefined;
+  /** When the member last started to answer. */
+  answersSinceUs = 0;
+  /** Undefined until {@link readFrom} is called. */
+  blocks: MemberBlocks | undefined;
   readonly #context: WatchContext;
-  /** The lowest height to read, or undefined before blocks are read. */
-  #base: number | undefined;
-  /** The latest hash that was read, by height above the base. */
-  readonly #hashes: string[] = [];
-  /** True for each height above the base at which a block was ever read. */
-  readonly #shown: boolean[] = [];
-  /** The heights that must still be read as final, with the number of failed attempts. */
-  readonly #queue = new Map<number, number>();
-  #queuedUpTo = 0;
-  /** The heights from which further walks start. */
-  #starts: number[] = [];
+  #gaps: GapProofs | undefined;
+  #problem: string | null = null;
+  #logged = "";
+  /** With finality by depth, the final height is an estimate until the blocks on top of it have been counted. */
+  #isFinalKnown: boolean;
+  /** The recent heads, which are blocks even if the member cannot return them yet. */
+  readonly #heads = new Set<number>();
   #verifyAtUs = 0;
+  #isPolled = true;
   #reading: Promise<void> | undefined;
 
   constructor(endpoint: Endpoint, context: WatchContext) {
     this.endpoint = endpoint;
     this.#context = context;
+    this.#isFinalKnown = context.depth === 0;
+  }
+
+  get readsAsFinal(): number {
+    return this.#isFinalKnown ? this.final : -1;
+  }
+
+  get canRead(): boolean {
+    const isRefusing = this.state === "unreadable" && this.#isPolled;
+    return this.state !== "silent" && !isRefusing && !this.#context.signal.aborted;
   }
 
   /** Lets later polls read blocks from this height on. */
   readFrom(base: number): void {
-    this.#base = base;
-    this.#queuedUpTo = base - 1;
+    this.blocks = new MemberBlocks(this, base, this.#context);
+    if (this.#context.log.chain_gaps) this.#gaps = new GapProofs(this, this.blocks, this.#context);
   }
 
-  /** Asks for the member's heights, and starts reading new blocks in the background. */
   async poll(): Promise<void> {
-    const { reader, depth, clock, log } = this.#context;
-    const { state, head, final } = this;
-    let failure: { readonly error: unknown; readonly state: MemberWatch["state"] } | undefined;
+    const { reader, depth, clock } = this.#context;
+    const before = { state: this.state, head: this.head };
+    let failure: { readonly error: unknown; readonly state: State } | undefined;
     try {
       const reported = await reader.final?.(this.endpoint).catch((error: unknown) => {
         if (!(error instanceof UnreadableAnswer)) throw error;
         failure = { error, state: "no-final" }; // some chains return an error until their first block is final
-        return final;
+        return this.final;
       });
       this.head = await reader.head(this.endpoint);
-      this.final = Math.max(-1, Math.min(reported ?? this.head - depth, this.head));
+      const counted = depth > 0 && this.blocks !== undefined ? this.final : this.head;
+      this.final = Math.max(-1, Math.min(reported ?? counted, this.head - depth));
     } catch (error) {
       failure = { error, state: error instanceof UnreadableAnswer ? "unreadable" : "silent" };
     }
     this.state = failure?.state ?? "ok";
-    if (state !== this.state || head !== this.head || final !== this.final) {
-      const problem = failure === undefined ? null : messageOf(failure.error).slice(0, 300);
-      const seen = { state: this.state, head: this.head, final: this.final, problem };
-      log.chain_heads.add({ member: this.endpoint.ordinal, time_us: clock.nowUs(), ...seen });
-      this.#verifyAtUs = 0;
-    }
+    this.#problem = failure === undefined ? null : messageOf(failure.error).slice(0, 300);
+    if (this.blocks && this.head < this.blocks.base && this.blocks.highestFinal >= 0) this.blocks.wasReset = true;
+    if (this.state !== before.state) this.answersSinceUs = clock.nowUs();
+    if (this.state !== before.state || this.head < before.head) this.#verifyAtUs = 0;
+    else if (this.head > before.head) this.#verifyAtUs = clock.nowUs() + verifyEveryUs;
+    if (depth > 0) this.#heads.add(this.head);
+    if (this.#heads.size > depth + 1) this.#heads.delete(this.#heads.values().next().value ?? 0);
+    this.#logHeights();
     this.#reading ??= this.#readBlocks().finally(() => {
       this.#reading = undefined;
     });
   }
 
-  /** Reads the remaining blocks after the last poll, and then an evenly spread sample of final blocks again. */
+  /** Reads the remaining blocks after the last poll, and then the latest final block and an even sample of the others again. */
   async finish(samples: number): Promise<void> {
     await this.#reading;
+    const { blocks } = this;
+    if (blocks === undefined) return;
+    const { clock, signal } = this.#context;
+    this.#isPolled = false;
     this.#verifyAtUs = 0;
+    blocks.logsRepeats = true;
+    const latest = blocks.highestFinal;
+    const limitUs = clock.nowUs() + lastRead.limitUs;
+    while (this.canRead && latest >= 0 && latest <= this.head && clock.nowUs() < limitUs) {
+      const answer = await blocks.request(latest);
+      blocks.accept(latest, answer, latest <= this.readsAsFinal);
+      if (answer !== "failed") break;
+      await sleepUntil(clock, clock.nowUs() + lastRead.everyUs, signal);
+    }
     await this.#readBlocks();
-    const step = Math.max(1, Math.ceil((this.final - (this.#base ?? 0)) / samples));
-    for (let height = this.final; height >= (this.#base ?? this.final + 1); height -= step) this.#starts.push(height);
+    const step = Math.max(1, Math.ceil((this.final - blocks.base) / samples));
+    for (let height = this.final - step; height >= blocks.base; height -= step) {
+      const sample = blocks.blockBelow(height + 1);
+      if (sample !== undefined) blocks.queue.add(sample);
+    }
     await this.#readBlocks();
-  }
-
-  /**
-   * Reads positions of a replicated log again, because an entry does not cover the earlier ones as a hash does. A missing entry counts
-   * as a replacement.
-   *
-   * @param positions Positions at which some member has had an entry
-   * @returns the number of positions that could not be read
-   */
-  async reread(positions: readonly number[]): Promise<number> {
-    const [base = 0, left] = [this.#base, positions.values()];
-    const isRead = async (position: number) => this.#canRead && (await this.#read(position, base, true)) !== "failed";
-    let unread = 0;
-    const work = async (): Promise<void> => {
-      for (const position of left) if (!(await isRead(position)) && !(await isRead(position))) unread += 1;
-    };
-    await Promise.all(Array.from({ length: readsAtOnce }, work));
-    return unread;
-  }
-
-  hasShown(height: number): boolean {
-    return this.#shown[height - (this.#base ?? 0)] === true;
-  }
-
-  get #canRead(): boolean {
-    return this.state !== "silent" && !this.#context.signal.aborted;
   }
 
   async #readBlocks(): Promise<void> {
-    const [base, starts] = [this.#base, this.#starts];
-    if (base === undefined || !this.#canRead) return;
-    this.#starts = [];
-    const nowUs = this.#context.clock.nowUs();
-    if (nowUs >= this.#verifyAtUs) {
-      this.#verifyAtUs = nowUs + verifyEveryUs;
-      const failedAt = await this.#walkDown(this.head, base);
-      if (failedAt !== undefined) this.#starts.push(failedAt);
-    }
-    for (const start of starts) await this.#walkDown(Math.min(start, this.head), base);
-    for (const [height, attempts] of [...this.#queue]) {
-      if (!this.#canRead) return;
-      if (height > this.final || !this.#queue.has(height) || (await this.#read(height, base)) !== "failed") continue;
-      if (attempts + 1 < mostAttempts) this.#queue.set(height, attempts + 1);
-      else this.#queue.delete(height);
+    const { blocks } = this;
+    const { clock, depth } = this.#context;
+    while (blocks !== undefined && this.canRead) {
+      const { head } = this;
+      if (clock.nowUs() >= this.#verifyAtUs) {
+        this.#verifyAtUs = clock.nowUs() + verifyEveryUs;
+        blocks.verifyHead(head);
+      }
+      await blocks.readNew(head);
+      if (depth > 0 && this.canRead) this.#countDepth(blocks, Math.min(head, this.head));
+      await blocks.readFinal(head);
+      if (this.#gaps === undefined) blocks.gapTops.clear();
+      await this.#gaps?.proveAll();
+      if (head === this.head && blocks.queue.due(head, clock.nowUs(), 1).length === 0) return;
     }
   }
 
-  /** Reads blocks downward until one is unchanged. If a block cannot be read, returns the height that remains to be verified. */
-  async #walkDown(from: number, base: number): Promise<number | undefined> {
-    const tip = base + this.#hashes.length - 1;
-    const isFromHead = from === this.head;
-    const replaced: number[] = [];
-    let height = from;
-    let result = "new";
-    for (; height >= base && result !== "same" && result !== "failed"; height -= 1) {
-      result = this.#canRead ? await this.#read(height, base) : "failed";
-      if (result === "replaced") replaced.push(height);
+  /** Sets the final height to the highest one with `depth` blocks on top. Heights without a block do not count. */
+  #countDepth(blocks: MemberBlocks, head: number): void {
+    const { depth } = this.#context;
+    const isBlock = (height: number): boolean => {
+      const hash = blocks.hashAt(height);
+      if (height < blocks.base) return true;
+      if (hash) return hash !== blocks.hashAt(height - 1); // some chains answer for an empty height with the previous block
+      if (hash === noBlock && blocks.hasBlockAbove(height)) return false;
+      const isGivenUp = hash === undefined && blocks.queue.get(height) === undefined;
+      return this.#heads.has(height) || isGivenUp || (!blocks.hasEmptyHeights && blocks.highestFinal >= 0);
+    };
+    let height = head + 1;
+    for (let counted = 0; counted <= depth && height > Math.max(-1, head - depth - longestGap); ) {
+      height -= 1;
+      if (isBlock(height)) counted += 1;
     }
-    const [highest, lowest] = [replaced[0], replaced.at(-1)];
-    if (highest !== undefined && lowest !== undefined) {
-      // If the new branch is shorter, the blocks above its head were replaced as well.
-      const dropped = isFromHead ? this.#hashes.splice(from - base + 1).length : 0;
-      const { log, clock } = this.#context;
-      const reorg = { height: lowest, depth: highest - lowest + 1 + dropped };
-      log.chain_reorgs?.add({ member: this.endpoint.ordinal, time_us: clock.nowUs(), ...reorg });
-    }
-    return result === "failed" ? Math.min(height + 1, tip) : undefined;
+    this.final = height;
+    this.#isFinalKnown = true;
+    this.#logHeights();
   }
 
-  /** @param mustExist The block is final, and its absence is a result instead of a failure. */
-  async #read(height: number, base: number, mustExist = false): Promise<"new" | "same" | "replaced" | "failed"> {
-    const { reader, log, clock, take } = this.#context;
-    while (this.#queuedUpTo < this.final && this.#queue.size < mostQueued) this.#queue.set(++this.#queuedUpTo, 0);
-    const isFinal = mustExist || height <= this.final;
-    const block = await reader.block(this.endpoint, height).catch((error: unknown) => {
-      if (mustExist && error instanceof NoEntry) return { hash: `none@${height}`, transactions: [] };
-      this.blockProblem = `height ${height}: ${messageOf(error)}`;
-      return undefined;
-    });
-    if (block === undefined) return "failed";
-    const [known, hash] = [this.#hashes[height - base], take(height, block, isFinal, this.endpoint.pod)];
-    this.#hashes[height - base] = hash;
-    this.#shown[height - base] = true;
-    const wasQueued = isFinal && this.#queue.delete(height);
-    if (hash === known && !wasQueued) return "same";
-    log.chain_blocks.add({
-      member: this.endpoint.ordinal,
-      time_us: clock.nowUs(),
-      height,
-      hash,
-      final: Number(isFinal),
-    });
-    if (!isFinal && height <= this.#queuedUpTo) this.#queue.set(height, 0); // the member's final height has fallen
-    return known === undefined ? "new" : known === hash ? "same" : "replaced";
+  #logHeights(): void {
+    const { state = "silent", head, final } = this;
+    const current = `${state} ${head} ${final}`;
+    if (current === this.#logged) return;
+    this.#logged = current;
+    const { log, clock } = this.#context;
+    const member = this.endpoint.ordinal;
+    log.chain_heads.add({ member, time_us: clock.nowUs(), state, head, final, problem: this.#problem });
   }
 }

@@ -1,148 +1,186 @@
 import type { RunSpec } from "../../schema/run.ts";
-import { honestMembers, isTwin } from "../../schema/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { BlockReader } from "../../workloads/core/connector.ts";
 import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
-import { finishLimitMs, pollEveryMs } from "./checker.ts";
-import { MemberWatch, type WatchContext } from "./member-watch.ts";
+import { BlockIndex } from "./block-index.ts";
+import { finishLimitMs } from "./checker.ts";
+import { rereadEntries } from "./log-reread.ts";
+import type { MemberWatch } from "./member-watch.ts";
+import { NetworkWatch } from "./network-watch.ts";
 import type { WatchEnd } from "./read.ts";
-import { newChainLog } from "./rows.ts";
-import { normalized, TransactionWatch } from "./transaction-watch.ts";
+import { type ChainLog, newChainLog } from "./rows.ts";
+import { termsOf } from "./terms.ts";
+import { TransactionWatch } from "./transaction-watch.ts";
 
-/** The blocks from before the run that are compared as well. */
-const earlierBlocks = 20;
-/** Workers other than the first only look for their own transactions. */
-const membersPerWorker = 3;
 /** The final blocks that are read again at the end, over all members. */
 const rereadBlocks = 400;
 /** Limits the memory for a log that has reported an absurd position. */
-const mostGone = 1_000_000;
+const mostPositions = 1_000_000;
+
+type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over">;
+type Settings = NonNullable<RunSpec["chain"]>;
 
 /** Watches the members from before the load until they have caught up and the worker's transactions are final. */
-export function record(
-  { spec, index, clock, stop, over }: Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over">,
-  { depth, settleMs, operations, isLog }: NonNullable<RunSpec["chain"]>,
-  reader: BlockReader,
-): BuiltInRecorder {
-  const log = newChainLog(index);
-  const transactions = new TransactionWatch(log, (2 * spec.timeoutMs + 10_000) * 1000);
-  const [spellings, finalHashes] = [new Map<string, string>(), new Set<string>()];
-  const finalHeights = new Set<number>();
-  let [finalAtUs, failedAtUs] = [0, 0];
-  const take: WatchContext["take"] = (height, block, isFinal, pod) => {
-    const known = spellings.get(normalized(block.hash));
-    const hash = known ?? block.hash;
-    if (known === undefined) spellings.set(normalized(hash), hash);
-    transactions.block({ height, hash }, { pod, transactions: block.transactions }, known === undefined, clock.nowUs());
-    if (!isFinal || finalHashes.has(hash)) return hash;
-    finalHashes.add(hash);
-    finalHeights.add(height);
-    finalAtUs = clock.nowUs();
-    return hash;
-  };
-  const [pollsEnded, readsEnded] = [new AbortController(), new AbortController()];
-  const context = { reader, clock, depth, log, take, signal: AbortSignal.any([over, readsEnded.signal]) };
-  const honest = honestMembers(spec.endpoints);
-  const count = honest.length;
-  const twinLog = { chain_heads: log.chain_twin_heads, chain_blocks: log.chain_twin_blocks };
-  const twins = spec.endpoints
-    .filter((endpoint) => index === 0 && isTwin(endpoint))
-    .map((endpoint) => new MemberWatch(endpoint, { ...context, log: twinLog, take: (_, { hash }) => hash }));
-  const members = honest
-    .filter((_, place) => index === 0 || (place + index * membersPerWorker) % count < membersPerWorker)
-    .map((endpoint) => new MemberWatch(endpoint, context));
-  const watched = [...members, ...twins].sort((one, other) => one.endpoint.ordinal - other.endpoint.ordinal);
-  const highestFinal = (): number => Math.max(...members.map(({ final }) => final));
-  const intervalUs = pollEveryMs(spec.endpoints.length) * 1000;
+export const record = (worker: Worker, settings: Settings, reader: BlockReader): BuiltInRecorder =>
+  new ChainRecorder(worker, settings, reader);
 
-  let startHeight: number | null = null;
-  /** The highest final height that any member has ever reported. */
-  let peak = -1;
-  const follow = async (member: MemberWatch, place: number): Promise<void> => {
-    let atUs = clock.nowUs() + (place * intervalUs) / watched.length;
-    while (!pollsEnded.signal.aborted && !over.aborted) {
-      await sleepUntil(clock, atUs);
-      atUs = clock.nowUs() + intervalUs;
-      await member.poll();
-      if (!isTwin(member.endpoint)) peak = Math.max(peak, member.final);
-      if (
-        startHeight !== null ||
-        members.some(({ state }) => state === undefined) ||
-        members.every(({ head }) => head < 0)
-      )
-        continue;
-      startHeight = Math.max(0, highestFinal());
-      for (const one of watched) one.readFrom(Math.max(1, startHeight - earlierBlocks));
-    }
-  };
-  const following = Promise.all(watched.map(follow));
+class ChainRecorder implements BuiltInRecorder {
+  readonly #worker: Worker;
+  readonly #settings: Settings;
+  readonly #log: ChainLog;
+  readonly #transactions: TransactionWatch;
+  readonly #index: BlockIndex;
+  readonly #network: NetworkWatch;
+  readonly #readsEnded = new AbortController();
+  /** When the last operation was due, and the last transaction that failed. */
+  #lastDueUs = 0;
+  #lastFailedUs = 0;
+  #waitFromUs = 0;
+  #target = -1;
+  /** The heights that every member must reach before the wait ends. */
+  #goal: { readonly head: number; readonly final: number; readonly peak: number } | undefined;
 
-  const hasConflict = (): boolean => index === 0 && finalHashes.size > finalHeights.size;
-  let [waitFromUs, target] = [0, -1];
+  constructor(worker: Worker, settings: Settings, reader: BlockReader) {
+    const { spec, clock, over } = worker;
+    this.#worker = worker;
+    this.#settings = settings;
+    this.#log = newChainLog(worker.index);
+    this.#transactions = new TransactionWatch(this.#log, (2 * spec.timeoutMs + 10_000) * 1000);
+    this.#index = new BlockIndex(({ pod }, height, { hash, transactions }, isNew) =>
+      this.#transactions.block({ height, hash }, { pod, transactions }, isNew, clock.nowUs()),
+    );
+    const signal = AbortSignal.any([over, this.#readsEnded.signal]);
+    const heightTerm = termsOf(settings).height;
+    const context = { reader, clock, depth: settings.depth, heightTerm, log: this.#log, index: this.#index, signal };
+    this.#network = new NetworkWatch(worker, context, settings.isLog === true);
+  }
+
+  completed: NonNullable<BuiltInRecorder["completed"]> = (operation) => {
+    this.#lastDueUs = Math.max(this.#lastDueUs, operation.intendedUs);
+    if (!this.#settings.operations.includes(operation.operation)) return;
+    this.#transactions.completed(operation);
+    if (!operation.outcome.ok) this.#lastFailedUs = Math.max(this.#lastFailedUs, operation.intendedUs);
+  };
+
+  progress(): ReturnType<NonNullable<BuiltInRecorder["progress"]>> {
+    if (this.#worker.index !== 0) return {};
+    return {
+      heights: this.#network.watched.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)),
+      ...(this.#index.conflicts.size > 0 && !this.#settings.allowsConflicts && { violation: true }),
+    };
+  }
+
+  async afterLoad(): Promise<void> {
+    const { clock, stop } = this.#worker;
+    const network = this.#network;
+    this.#waitFromUs = clock.nowUs();
+    // A log may have become shorter, and must then regain its entries.
+    this.#target = this.#settings.isLog ? Math.max(network.peak, network.highest("final")) : network.highest("final");
+    do await sleepUntil(clock, clock.nowUs() + network.intervalUs, stop);
+    while (!stop.aborted && !this.#isWaitOver() && !this.#isSettled());
+  }
+
+  async finish() {
+    const { clock, stop, index } = this.#worker;
+    const { isLog } = this.#settings;
+    const { members } = this.#network;
+    const endUs = clock.nowUs();
+    const cancel = clock.schedule(endUs + (stop.aborted ? 0 : finishLimitMs * 1000), () => this.#readsEnded.abort());
+    await this.#network.end();
+    await Promise.all(members.map((member) => member.finish(isLog ? 1 : Math.max(5, rereadBlocks / members.length))));
+    const unreadEntries = isLog && index === 0 ? await this.#rereadLog() : 0;
+    cancel();
+    const { empty = [], holes: [hole] = [], breaks: [unlinked] = [] } = this.#index.classifyGaps();
+    for (const { member, timeUs, from, to } of empty)
+      this.#log.chain_gaps.add({ member, time_us: timeUs, from_height: from, to_height: to });
+    const tables = Object.entries(this.#log);
+    const unreadHeight = this.#network.highestUnread();
+    const observations: WatchEnd = {
+      startHeight: this.#network.startHeight,
+      target: this.#target,
+      waitFromMs: this.#waitFromUs / 1000,
+      endMs: endUs / 1000,
+      isInterrupted: stop.aborted,
+      ...(unreadEntries > 0 && { unreadEntries }),
+      differentBodies: this.#transactions.differentBodies ?? null,
+      exampleTransaction: this.#transactions.example ?? null,
+      blockProblems: Object.fromEntries(
+        members.flatMap(({ endpoint, blocks }) => (blocks?.problem ? [[endpoint.ordinal, blocks.problem]] : [])),
+      ),
+      rows: Object.fromEntries(tables.map(([name, rows]) => [name, rows.length])),
+      lastDueMs: this.#lastDueUs / 1000,
+      unfinalized: [...new Set(members.flatMap(unfinalizedBlocks))],
+      ...(unreadHeight !== undefined && { unreadHeight }),
+      ...(hole && { hole: { member: hole.member, from: hole.from, to: hole.to } }),
+      ...(unlinked && { unlinkedHeight: unlinked.to + 1 }),
+    };
+    const files = tables.map(([name, rows]) => [`${name}.parquet`, (path: string) => rows.write(path)]);
+    return { observations, files: Object.fromEntries(files) };
+  }
+
+  #isWaitOver(): boolean {
+    return this.#worker.clock.nowUs() >= this.#waitFromUs + this.#settings.settleMs * 1000;
+  }
+
+  /** A log cannot regain an entry that was replaced, whereas a chain can include a transaction again after a fork has healed. */
+  #isBroken(): boolean {
+    return this.#worker.index === 0 && (this.#settings.isLog ? this.#index.conflicts.size > 0 : this.#network.isForked);
+  }
+
+  /** Returns true if waiting longer would add no evidence. */
+  #isSettled(): boolean {
+    if (this.#isBroken()) return true;
+    const network = this.#network;
+    const { members } = network;
+    const isFinal = ({ height, hash }: { readonly height: number; readonly hash: string }) =>
+      members.some(({ head, blocks }) => height <= head && blocks?.finalAt(height) === hash);
+    if (!this.#transactions.areAllFinal(isFinal) || network.progressAtUs < this.#progressNeededAfterUs()) return false;
+    const head = network.highest("head");
+    const final = network.highest("final");
+    this.#goal ??= { head, final, peak: network.peak };
+    const goal = this.#goal;
+    const hasReached = (member: MemberWatch): boolean =>
+      member.state === "ok" &&
+      member.head >= Math.max(goal.peak, Math.min(goal.head, head)) &&
+      (this.#settings.depth > 0 || member.final >= Math.min(goal.final, final));
+    return members.every(hasReached);
+  }
+
+  /**
+   * A transaction that failed after the last final block is a sign of a halt, and the wait shows whether it ends. Without
+   * transactions, a chain that has made blocks must make one after the last operation.
+   */
+  #progressNeededAfterUs(): number {
+    if (this.#log.chain_transactions.length > 0) return this.#lastFailedUs;
+    const mayBeIdle = this.#network.progressAtUs === 0 && this.#settings.operations.length > 0;
+    return mayBeIdle ? 0 : this.#lastDueUs;
+  }
+
   /**
    * Reads a log again from the members that answer, and returns the number of failed reads. A member is not asked for entries that it
    * merely lags behind, unless the log has become shorter at all members and the wait for these entries is over.
    */
-  const rereadLog = async (): Promise<number> => {
+  async #rereadLog(): Promise<number> {
+    const { members, peak, startHeight } = this.#network;
     const answering = members.filter(({ state }) => state === "ok");
-    const isOver =
-      answering.length === members.length && (hasConflict() || clock.nowUs() >= waitFromUs + settleMs * 1000);
-    const end = Math.max(highestFinal(), startHeight ?? 0);
-    const gone = Array.from({ length: isOver ? Math.min(peak - end, mostGone) : 0 }, (_, above) => end + 1 + above);
-    // A member that never showed an entry has not lost it, and must not appear to differ from those that did.
-    const isAsked = (position: number, member: MemberWatch): boolean =>
-      position <= member.final ||
-      (isOver && position > highestFinal() && (member.hasShown(position) || !finalHeights.has(position)));
-    const positions = [...new Set([...finalHeights, ...gone])];
-    const unread = await Promise.all(
-      answering.map((member) => member.reread(positions.filter((position) => isAsked(position, member)))),
+    const isOver = answering.length === members.length && (this.#isBroken() || this.#isWaitOver());
+    const end = this.#network.highest("final");
+    const base = members[0]?.blocks?.base ?? 1;
+    const length = Math.min(Math.max(end, isOver ? peak : 0) - base + 1, mostPositions);
+    const positions = Array.from({ length }, (_, place) => base + place).filter(
+      (position) => position > (startHeight ?? 0) || this.#index.hasFinal(position),
     );
+    // A member that never showed an entry has not lost it, and must not appear to differ from those that did.
+    const isAsked = (position: number, { final, blocks }: MemberWatch): boolean =>
+      position <= final || (position > end && (blocks?.hasShown(position) || !this.#index.hasFinal(position)));
+    const asked = answering.map((member) => ({ member, own: positions.filter((one) => isAsked(one, member)) }));
+    const unread = await Promise.all(asked.map(({ member, own }) => rereadEntries(member, own)));
     return unread.reduce((sum, count) => sum + count, 0);
-  };
-  return {
-    completed: (operation) => {
-      if (!operations.includes(operation.operation)) return;
-      transactions.completed(operation);
-      if (!operation.outcome.ok) failedAtUs = Math.max(failedAtUs, operation.intendedUs);
-    },
-    ...(index === 0 && {
-      progress: () => ({
-        heights: watched.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)),
-        ...(hasConflict() && { violation: true }),
-      }),
-    }),
-    afterLoad: async () => {
-      waitFromUs = clock.nowUs();
-      // A log may have become shorter, and must then regain its entries.
-      target = isLog ? peak : highestFinal();
-      // Transactions that failed after the last final block are a sign of a halt, and the wait shows whether it ends.
-      const isSettled = (): boolean =>
-        hasConflict() ||
-        (members.every(({ state, final }) => state === "ok" && final >= target) &&
-          transactions.areAllIn(finalHashes) &&
-          finalAtUs >= failedAtUs);
-      do await sleepUntil(clock, clock.nowUs() + intervalUs, stop);
-      while (!stop.aborted && clock.nowUs() < waitFromUs + settleMs * 1000 && !isSettled());
-    },
-    finish: async () => {
-      const endUs = clock.nowUs();
-      pollsEnded.abort();
-      const cancel = clock.schedule(endUs + (stop.aborted ? 0 : finishLimitMs * 1000), () => readsEnded.abort());
-      await following;
-      await Promise.all(members.map((member) => member.finish(Math.max(5, rereadBlocks / members.length))));
-      const unreadEntries = isLog && index === 0 ? await rereadLog() : 0;
-      cancel();
-      const observations: WatchEnd = {
-        ...{ startHeight, target, waitFromMs: waitFromUs / 1000, endMs: endUs / 1000, isInterrupted: stop.aborted },
-        ...(unreadEntries > 0 && { unreadEntries }),
-        differentBodies: transactions.differentBodies ?? null,
-        exampleTransaction: transactions.example ?? null,
-        blockProblems: Object.fromEntries(
-          members.flatMap((one) => (one.blockProblem ? [[one.endpoint.ordinal, one.blockProblem]] : [])),
-        ),
-      };
-      const files = Object.entries(log).map(([name, rows]) => [`${name}.parquet`, (path: string) => rows.write(path)]);
-      return { observations, files: Object.fromEntries(files) };
-    },
-  };
+  }
+}
+
+/** Returns the hashes of a member's blocks above its final height. */
+function unfinalizedBlocks({ head, final, blocks }: MemberWatch): string[] {
+  const length = Math.min(head - final, mostPositions);
+  return Array.from({ length }, (_, place) => blocks?.hashAt(head - place) || []).flat();
 }

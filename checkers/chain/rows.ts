@@ -21,6 +21,10 @@ export class Rows<Name extends TableName> {
     this.#worker = worker;
   }
 
+  get length(): number {
+    return this.#length;
+  }
+
   add(row: Row<Name>): void {
     const at = this.#length++ % chunkRows;
     if (at === 0)

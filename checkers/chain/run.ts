@@ -1,39 +1,68 @@
 import { formatCount, formatTenths } from "../../analysis/report/format.ts";
 import type { RunSpec } from "../../schema/run.ts";
+import type { TextTable } from "../../schema/summary.ts";
 import type { AnalyzedRun, Doubt, Violation } from "../checker.ts";
+import type { Peak, Timeline } from "./heights.ts";
 import type { Observed } from "./read.ts";
+import type { Property, Terms } from "./terms.ts";
 
-/** A run as the parts of the judgement see it. */
+/** A run as the parts of the judgement see it. `spec.endpoints` has only the honest members. */
 export interface ChainRun extends Pick<AnalyzedRun, "spec" | "faults" | "measureFromMs" | "objectives"> {
   readonly settings: NonNullable<RunSpec["chain"]>;
+  readonly terms: Terms;
   /** The observations of each worker. */
   readonly workers: readonly Observed[];
   /** The observations of the first worker, which watches all members. */
   readonly all: Observed;
+  /** The greatest head and final height over time. */
+  readonly heads: Peak;
+  readonly finals: Peak;
+  /** The heights of each member over time, in the order of `spec.endpoints`. */
+  readonly timelines: readonly Timeline[];
+  /** The last height before the blocks of the run. */
+  readonly startHeight: number;
 }
 
-/** The result of one part of the judgement. */
+/** The results that the parts of the judgement add to. */
 export interface Findings {
   readonly metrics: Record<string, number>;
+  readonly held: Partial<Record<Property, string>>;
+  readonly notChecked: Partial<Record<Property, string>>;
+  readonly notApplicable: Property[];
   readonly violations: Violation[];
-  readonly unknown: Doubt[];
+  readonly unknown: (Doubt & { readonly property?: Property })[];
   readonly warnings: Doubt[];
+  readonly tables: TextTable[];
 }
+
+export const noFindings = (): Findings => ({
+  metrics: {},
+  held: {},
+  notChecked: {},
+  notApplicable: [],
+  violations: [],
+  unknown: [],
+  warnings: [],
+  tables: [],
+});
 
 /** The remedies for a run that could not be judged, as docs/invalid.md lists them. */
 export const fixes = {
   section: "Check the `chain` section against one node with `orrery conformance`.",
   pruned: "Let members keep their recent blocks, and let faults end before the load does.",
+  empty: "If heights without a block are normal, add `parent` or `absent` to network.chain.block.",
   reread: "Append fewer entries, so that each member can return all of them within 15 s, or read the members' logs.",
   slow: "If finality takes longer than the wait, increase network.chain.settle.",
+  halt: "Increase network.chain.settle or measure longer, so that a halt can be distinguished from a slow block. If the load cannot make the chain grow, add recovery to `waive`.",
   twin: "Start the partition earlier, or start the twin late, shortly before it: a twin can stall while it is connected to its member.",
+  separate: "Add a partition with `links: twins` that lasts long enough for several blocks to become final.",
   unique: "Make each transaction unique, for example with {value}.",
   settle: "If the member only needs more time, increase network.chain.settle; otherwise read its log.",
+  logs: "Read the members' logs.",
+  again: "Run the experiment again.",
   transaction:
     "Check with `orrery conformance` that `transaction` and `chain.block.transactions` produce the same strings. If they do, the chain accepts transactions without including them.",
 } as const;
-
-export const noFindings = (): Findings => ({ metrics: {}, violations: [], unknown: [], warnings: [] });
 
 export const podOf = ({ spec }: ChainRun, ordinal: number): string =>
   spec.endpoints.find((one) => one.ordinal === ordinal)?.pod ?? `member ${ordinal}`;
@@ -47,3 +76,9 @@ export function listOf(names: readonly string[]): string {
 /** Formats a time relative to the start of the measure phase. */
 export const timeOf = ({ measureFromMs }: ChainRun, atMs: number): string =>
   atMs < measureFromMs ? `−${formatTenths(measureFromMs - atMs)}` : formatTenths(atMs - measureFromMs);
+
+/** Returns a clause with the last error for a block at the first of these members that had one. */
+export function lastErrorAt({ all }: ChainRun, endpoints: RunSpec["endpoints"]): string {
+  const member = endpoints.find(({ ordinal }) => all.blockProblems[ordinal] !== undefined);
+  return member === undefined ? "" : `; the last error at ${member.pod} was for ${all.blockProblems[member.ordinal]}`;
+}

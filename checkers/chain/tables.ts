@@ -11,7 +11,9 @@ const ofMembers = {
   chain_heads: {
     description: "One row for each change of a member's height, or of whether the member answers.",
     columns: [
-      ...[worker, member, time],
+      worker,
+      member,
+      time,
       column(
         "state",
         "STRING",
@@ -23,13 +25,26 @@ const ofMembers = {
     ],
   },
   chain_blocks: {
-    description: "One row for each block that a member returned, and another when it became final or was replaced.",
+    description:
+      "One row for each block that a member returned, and another when it became final, was replaced, or was read again after the load.",
     columns: [worker, member, time, height, hash, column("final", "INT32", "1 if the block was final at that member")],
+  },
+  chain_gaps: {
+    description: "One row for each range of heights that a member proved to have no block, below a final block.",
+    columns: [
+      worker,
+      member,
+      time,
+      column("from_height", "INT64", "lowest height without a block"),
+      column("to_height", "INT64", "highest height without a block"),
+    ],
   },
   chain_reorgs: {
     description: "One row for each time that a member replaced its latest blocks.",
     columns: [
-      ...[worker, member, time],
+      worker,
+      member,
+      time,
       column("height", "INT64", "lowest height that was replaced"),
       column("depth", "INT64", "number of blocks that were replaced"),
     ],
@@ -37,7 +52,8 @@ const ofMembers = {
   chain_transactions: {
     description: "One row for each operation that submits a transaction.",
     columns: [
-      ...[worker, id],
+      worker,
+      id,
       column("operation", "STRING", "name of the operation"),
       column("member", "INT32", "ordinal of the member that it was sent to, or -1"),
       column("intended_us", "INT64", "when it was due"),

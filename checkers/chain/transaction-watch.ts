@@ -13,8 +13,12 @@ export const normalized = (text: string): string =>
 
 function idOf(transaction: string): string {
   const id = normalized(transaction);
-  return id.length <= longestId ? id : `${id.slice(0, 60)}…${digest("sha1", id, "base64url")}`;
+  if (id.length <= longestId) return id;
+  // A slice would keep the entire transaction in memory, so the prefix is copied.
+  return `${Buffer.from(id.slice(0, 60))}…${digest("sha1", id, "base64url")}`;
 }
+
+const shortened = (transaction: string): string => (transaction.length <= longestId ? transaction : idOf(transaction));
 
 type Block = { readonly height: number; readonly hash: string };
 
@@ -28,8 +32,8 @@ export class TransactionWatch {
   readonly #bodies = new Map<string, Body>();
   readonly #log: ChainLog;
   readonly #keepUs: number;
-  /** The hashes of the blocks that contain each of the worker's transactions. */
-  readonly #own = new Map<string, string[]>();
+  /** The blocks that contain each of the worker's transactions. */
+  readonly #own = new Map<string, Block[]>();
   readonly #pending = new Set<string>();
   /** The contents of recent blocks that no operation has claimed, oldest first. */
   readonly #unclaimed = new Map<string, { readonly atUs: number; readonly blocks: Block[] }>();
@@ -57,14 +61,17 @@ export class TransactionWatch {
   }
 
   /** Receives every block that was read. A transaction is in a block if any member lists it there. */
-  block(block: Block, body: Body, isNew: boolean, atUs: number): void {
+  block(block: Block, { pod, transactions }: Body, isNew: boolean, atUs: number): void {
     const known = this.#bodies.get(block.hash);
+    if (!isNew && known === undefined) return;
+    const body = { pod, transactions: transactions.map(shortened) };
     if (isNew) {
       this.#bodies.set(block.hash, body);
       if (this.#bodies.size > keptBodies) this.#bodies.delete(this.#bodies.keys().next().value ?? "");
       this.#search(block, body.transactions, atUs);
     } else if (known !== undefined && !isDeepStrictEqual(known.transactions, body.transactions)) {
-      const [listed, ids] = [new Set(known.transactions.map(idOf)), new Set(body.transactions.map(idOf))];
+      const listed = new Set(known.transactions.map(idOf));
+      const ids = new Set(body.transactions.map(idOf));
       if (isDeepStrictEqual(listed, ids)) return;
       this.differentBodies ??= `for block ${block.height}, ${known.pod} returned ${listed.size} transactions and ${body.pod} returned ${ids.size}`;
       const added = body.transactions.filter((one) => !listed.has(idOf(one)));
@@ -74,7 +81,7 @@ export class TransactionWatch {
   }
 
   #search(block: Block, transactions: readonly string[], atUs: number): void {
-    this.example = transactions[0]?.slice(0, longestId) ?? this.example;
+    this.example = transactions[0] ?? this.example;
     for (const [id, unclaimed] of this.#unclaimed) {
       if (unclaimed.atUs > atUs - this.#keepUs) break;
       this.#unclaimed.delete(id);
@@ -86,17 +93,17 @@ export class TransactionWatch {
     }
   }
 
-  /** Returns true if every acknowledged transaction is in one of these blocks. */
-  areAllIn(finalHashes: ReadonlySet<string>): boolean {
+  /** Returns true if every acknowledged transaction is in a final block. */
+  areAllFinal(isFinal: (block: Block) => boolean): boolean {
     for (const id of this.#pending) {
-      if (!this.#own.get(id)?.some((hash) => finalHashes.has(hash))) return false;
+      if (!this.#own.get(id)?.some(isFinal)) return false;
       this.#pending.delete(id);
     }
     return true;
   }
 
   #include(id: string, block: Block): void {
-    this.#own.get(id)?.push(block.hash);
+    this.#own.get(id)?.push(block);
     this.#log.chain_inclusions.add({ id, ...block });
   }
 }

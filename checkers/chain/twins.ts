@@ -1,10 +1,13 @@
-import { formatRatio } from "../../analysis/report/format.ts";
+import { median } from "../../analysis/metrics/numbers.ts";
+import { formatRatio, formatTenths, plural } from "../../analysis/report/format.ts";
 import { linksOf } from "../../schema/link-set.ts";
 import { type Endpoint, type FaultEvidence, twinShare } from "../../schema/run.ts";
-import type { FinalBlocks } from "./agreement.ts";
-import { type Peak, Timeline } from "./heights.ts";
+import type { Doubt } from "../checker.ts";
+import { type FinalBlocks, heightsOfBlocks } from "./final-blocks.ts";
+import { Timeline } from "./heights.ts";
 import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";
 import { normalized } from "./transaction-watch.ts";
+import { never } from "./wait.ts";
 
 /** A copy follows the chain if it has the blocks that the honest members had this much earlier. */
 const slackMs = 3_000;
@@ -19,62 +22,133 @@ export function byzantineShare(members: readonly Endpoint[], depth: number): str
 }
 
 /**
- * Adds a doubt unless both copies of each twin followed the chain when a partition separated them. A later partition can find a copy
- * still behind from an earlier one, so one proved partition is enough. Without any, the copies must follow when the load ends.
+ * Judges whether each twin tested something: a partition separated its copies while both followed the chain, had honest members on
+ * both sides, and lasted long enough for a block to become final. A later partition can find a copy still behind from an earlier one,
+ * so one such partition is enough.
+ *
+ * @param context Clauses that are added to the evidence
  */
 export function judgeTwins(
   run: ChainRun,
   twins: readonly Endpoint[],
-  heads: Peak,
   blocks: FinalBlocks,
+  context: readonly string[],
   found: Findings,
 ): void {
-  const [timelineOf, honestOf] = [Timeline.of(run.all.chain_twin_heads), Timeline.of(run.all.chain_heads)];
-  const { data, texts } = run.all.chain_twin_blocks;
-  const whyStalled = ({ pod, ordinal }: Endpoint, atMs: number): string | undefined => {
-    const { state, head, problem } = timelineOf(ordinal).at(atMs);
+  const copies = new Copies(run, blocks);
+  const results = twins.flatMap((member) => {
+    const copy = twins.find(({ ordinal }) => ordinal === member.twin && ordinal > member.ordinal);
+    return copy === undefined ? [] : judgePair(run, member, copy, copies);
+  });
+  for (const result of results) if ("fix" in result) found.unknown.push({ ...result, property: "twins" });
+  const separations = results.flatMap((result) => ("separatedMs" in result ? result.separatedMs : []));
+  if (separations.length === results.length) {
+    const shortest = formatTenths(Math.min(...separations));
+    const evidence = `the copies of ${plural(results.length, "validator")} were separated for ${shortest}, with honest members on both sides`;
+    found.held.twins = [evidence, ...context].join("; ");
+  } else {
+    found.notChecked.twins =
+      "the copies were isolated in turn, so all honest members were always on one side and could not fork";
+  }
+}
+
+type PairResult = { readonly separatedMs: number } | { readonly alternates: true } | Pick<Doubt, "text" | "fix">;
+
+function judgePair(run: ChainRun, member: Endpoint, copy: Endpoint, copies: Copies): PairResult {
+  const doubt = (why: string, fix: string) => ({ text: `the twin of ${member.pod} tested nothing: ${why}.`, fix });
+  const cuts = run.faults.filter((fault) => fault.actedAtMs !== null && fault.shape?.cut && isCut(fault, member, copy));
+  if (cuts.length === 0) return doubt("no partition separated the copies", fixes.separate);
+  // Partitions can overlap, so a side consists of the members that none of the concurrent ones cuts off.
+  const sideOf = (one: Endpoint, other: Endpoint, { actedAtMs, healedAtMs }: FaultEvidence): Endpoint[] => {
+    const middleMs = ((actedAtMs ?? 0) + (healedAtMs ?? run.all.endMs)) / 2;
+    const active = run.faults.filter(
+      (fault) => fault.shape?.cut && (fault.actedAtMs ?? never) <= middleMs && middleMs < (fault.healedAtMs ?? never),
+    );
+    const reaches = (honest: Endpoint, pod: Endpoint) => !active.some((fault) => isCut(fault, honest, pod));
+    return run.spec.endpoints.filter((honest) => reaches(honest, one) && !reaches(honest, other));
+  };
+  const hasSide = (one: Endpoint, other: Endpoint) => (cut: FaultEvidence) => sideOf(one, other, cut).length > 0;
+  const splits = cuts.filter(hasSide(member, copy)).filter(hasSide(copy, member));
+  const alternates = splits.length === 0 && cuts.some(hasSide(member, copy)) && cuts.some(hasSide(copy, member));
+  if (splits.length === 0 && !alternates)
+    return doubt("the partition did not leave each copy with honest members of its own", fixes.separate);
+  const candidates = alternates ? cuts : splits;
+  const whyBehind = (cut: FaultEvidence) => copies.whyNotFollowing(member, cut) ?? copies.whyNotFollowing(copy, cut);
+  const followed = candidates.filter((cut) => whyBehind(cut) === undefined);
+  const [first] = candidates as [FaultEvidence];
+  if (followed.length === 0)
+    return doubt(`when the partition began, at ${timeOf(run, first.actedAtMs ?? 0)}, ${whyBehind(first)}`, fixes.twin);
+  if (alternates) return { alternates };
+  const separatedMs = Math.max(...followed.map((cut) => (cut.healedAtMs ?? run.all.endMs) - (cut.actedAtMs ?? 0)));
+  const neededMs = finalityMs(run);
+  if (separatedMs >= neededMs) return { separatedMs };
+  const needs =
+    neededMs < never
+      ? `a block needs about ${formatTenths(neededMs)} to become final`
+      : "hardly any block became final";
+  return doubt(`the partition lasted ${formatTenths(separatedMs)}, and ${needs}`, fixes.separate);
+}
+
+const isCut = (fault: FaultEvidence, one: Endpoint, other: Endpoint): boolean =>
+  linksOf(fault)?.has(one.pod, other.pod) === true || linksOf(fault)?.has(other.pod, one.pod) === true;
+
+/** Estimates the time for a block to be proposed and to become final. The first interval may have begun before a partition. */
+function finalityMs({ finals, settings }: ChainRun): number {
+  const { intervalsMs } = finals;
+  return intervalsMs.length === 0 ? never : (settings.depth + 2) * median(intervalsMs);
+}
+
+/** The observations of the pods that share a signing key. */
+class Copies {
+  readonly #run: ChainRun;
+  readonly #blocks: FinalBlocks;
+  readonly #timelineOf: (ordinal: number) => Timeline;
+
+  constructor(run: ChainRun, blocks: FinalBlocks) {
+    this.#run = run;
+    this.#blocks = blocks;
+    this.#timelineOf = Timeline.of(run.all.chain_twin_heads);
+  }
+
+  whyNotFollowing(copy: Endpoint, cut: FaultEvidence): string | undefined {
+    return this.#whyStalled(copy, cut.actedAtMs ?? 0) ?? this.#whyLeftBehind(copy, cut);
+  }
+
+  #whyStalled({ pod, ordinal }: Endpoint, atMs: number): string | undefined {
+    const { heads, settings, all, startHeight } = this.#run;
+    const { state, head, problem } = this.#timelineOf(ordinal).at(atMs);
     if (state === "silent") return `${pod} did not report its height`;
     if (state === "unreadable") return `${pod} could not be verified: ${problem}`;
     if (head < heads.at(atMs - slackMs)) return `${pod} was at height ${head} while the chain was at ${heads.at(atMs)}`;
+    const { data, texts } = all.chain_twin_blocks;
+    const heightOf = heightsOfBlocks(all.chain_twin_blocks);
     const row = data.member.findLastIndex(
       (member, one) =>
         member === ordinal &&
         data.final[one] === 1 &&
         (data.time_us[one] ?? 0) <= atMs * 1000 &&
-        blocks.readers(data.height[one] ?? -1) > 0,
+        this.#blocks.readers(data.height[one] ?? -1) > 0 &&
+        heightOf[data.hash[one] ?? -1] === data.height[one],
     );
+    const first = all.startHeight === 0 ? startHeight : 0;
     if (row === -1)
-      return heads.at(atMs - slackMs) > run.settings.depth ? `no final block of ${pod} could be compared` : undefined;
-    const [height = 0, hash = ""] = [data.height[row], texts.hash[data.hash[row] ?? -1]];
-    return normalized(hash) === normalized(blocks.hashAt(height) ?? "")
-      ? undefined
-      : `${pod} had another block at height ${height}`;
-  };
-  // A copy that stalled just before the partition is within the slack, but never gets the blocks that its own side already had.
-  const whyLeftBehind = ({ pod, ordinal }: Endpoint, { actedAtMs, healedAtMs, ...fault }: FaultEvidence) => {
-    const side = run.spec.endpoints.filter((one) => !linksOf(fault)?.has(one.pod, pod));
-    const known = Math.max(-1, ...side.map((one) => honestOf(one.ordinal).at(actedAtMs ?? 0).head));
-    const { head } = timelineOf(ordinal).at(Math.max(healedAtMs ?? run.all.endMs, (actedAtMs ?? 0) + slackMs));
-    return head < known ? `${pod} had stopped at height ${head} while its side was at ${known}` : undefined;
-  };
-  for (const member of twins) {
-    const copy = twins.find(({ ordinal }) => ordinal === member.twin && ordinal > member.ordinal);
-    if (copy === undefined) continue;
-    const cuts = run.faults.filter(
-      ({ actedAtMs, shape, ...fault }) =>
-        actedAtMs !== null &&
-        shape?.cut &&
-        (linksOf(fault)?.has(member.pod, copy.pod) || linksOf(fault)?.has(copy.pod, member.pod)),
+      return heads.at(atMs - slackMs) > first + settings.depth
+        ? `no final block of ${pod} could be compared`
+        : undefined;
+    const height = data.height[row] ?? 0;
+    const isSame = normalized(texts.hash[data.hash[row] ?? -1] ?? "") === normalized(this.#blocks.hashAt(height) ?? "");
+    return isSame ? undefined : `${pod} had another block at height ${height}`;
+  }
+
+  /** A copy that stalled just before the partition is within the slack, but never gets the blocks that its own side already had. */
+  #whyLeftBehind(copy: Endpoint, cut: FaultEvidence): string | undefined {
+    const { spec, timelines, all } = this.#run;
+    const atMs = cut.actedAtMs ?? 0;
+    const heads = spec.endpoints.map((one, place) =>
+      isCut(cut, one, copy) ? -1 : (timelines[place]?.at(atMs).head ?? -1),
     );
-    const reasons = (cuts.length > 0 ? cuts : [undefined]).map((cut) => {
-      const atMs = cut?.actedAtMs ?? run.all.waitFromMs;
-      const stalled = whyStalled(member, atMs) ?? whyStalled(copy, atMs);
-      return stalled ?? (cut && (whyLeftBehind(member, cut) ?? whyLeftBehind(copy, cut)));
-    });
-    if (reasons.includes(undefined)) continue;
-    const when = cuts[0]
-      ? `when the partition began, at ${timeOf(run, cuts[0].actedAtMs ?? 0)}`
-      : "when the load ended";
-    found.unknown.push({ text: `the twin of ${member.pod} tested nothing: ${when}, ${reasons[0]}.`, fix: fixes.twin });
+    const known = Math.max(-1, ...heads);
+    const { head } = this.#timelineOf(copy.ordinal).at(Math.max(cut.healedAtMs ?? all.endMs, atMs + slackMs));
+    return head < known ? `${copy.pod} had stopped at height ${head} while its side was at ${known}` : undefined;
   }
 }

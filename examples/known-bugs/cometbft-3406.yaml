@@ -18,7 +18,11 @@ network:
   volume: { path: /data }
   chain:
     head: { get: /status, height: json.result.sync_info.latest_block_height }
-    block: { get: "/block?height={height}", hash: json.result.block_id.hash }
+    block:
+      get: "/block?height={height}"
+      hash: json.result.block_id.hash
+      parent: json.result.block.header.last_block_id.hash
+      height: json.result.block.header.height
     final: head
   operations:
     status: { get: /status } # the chain makes empty blocks, so it needs no transactions

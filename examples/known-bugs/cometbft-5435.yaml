@@ -17,7 +17,11 @@ network:
   volume: { path: /data }
   chain:
     head: { get: /status, height: json.result.sync_info.latest_block_height }
-    block: { get: "/block?height={height}", hash: json.result.block_id.hash }
+    block:
+      get: "/block?height={height}"
+      hash: json.result.block_id.hash
+      parent: json.result.block.header.last_block_id.hash
+      height: json.result.block.header.height
     final: head
     settle: 5s
   operations:

@@ -24,11 +24,31 @@ const blockRequest = z
     hash: expressionField(answerLanguage, "string")
       .optional()
       .meta({ description: "Expression for the hash of the block.", examples: ["json.result.block_id.hash"] }),
+    parent: expressionField(answerLanguage, "string")
+      .optional()
+      .meta({
+        description: "Expression for the hash of the previous block. It proves which heights have no block.",
+        examples: ["json.result.block.header.last_block_id.hash"],
+      }),
+    height: expressionField(answerLanguage, "string", "int")
+      .optional()
+      .meta({
+        description:
+          "Expression for the block's own height. A response with another height means that `{height}` has no block.",
+        examples: ["json.result.block.header.height"],
+      }),
+    absent: expressionField(answerLanguage, "bool")
+      .optional()
+      .meta({
+        description:
+          "Condition for a response that means that `{height}` has no block. Status 404 and a JSON-RPC result of null always mean that.",
+        examples: ["has(json.error) && json.error.code == -32007"],
+      }),
     entry: expressionField(answerLanguage, "string")
       .optional()
       .meta({
         description:
-          "For a replicated log, instead of `hash` and `transactions`: expression for the entry at position `{height}`. Status 404 means that there is no entry.",
+          "For a replicated log, instead of `hash` and `transactions`: expression for the entry at position `{height}`.",
         examples: ["json.value"],
       }),
     transactions: expressionField(answerLanguage, "list")
@@ -40,8 +60,8 @@ const blockRequest = z
   })
   .superRefine((written, context) => {
     const isLog = written.entry !== undefined;
-    if (isLog ? (written.hash ?? written.transactions) !== undefined : written.hash === undefined) {
-      const message = "a block needs `hash`, and a replicated log has `entry` instead of hash and transactions";
+    if (isLog ? (written.hash ?? written.parent ?? written.transactions) !== undefined : written.hash === undefined) {
+      const message = "a block needs `hash`, and a replicated log has `entry` instead of hash, parent and transactions";
       const value = { get: "/block/{height}", ...(isLog ? { entry: "body" } : { hash: "json.hash" }) };
       return context.addIssue({ code: "custom", message, params: { value } });
     }

@@ -63,6 +63,8 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
       { kind: "partition", applied: true },
     ]);
     expect(outcome.summary.objectives[0]).toMatchObject({ metric: "lost_transactions", met: true });
+    const ofChain = outcome.summary.properties?.filter(({ checker }) => checker === "chain");
+    expect(ofChain?.map(({ state }) => state)).toEqual(Array(6).fill("held"));
   });
 
   test("a fork fails a run that meets its objectives, and the first sentence names it", async () => {
@@ -72,7 +74,7 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
     const { experiment, run: id, objectives } = outcome.summary;
     expect(objectives.filter(({ met }) => !met)).toMatchObject([{ metric: "forked_heights", implied: true }]);
     const report = await readFile(join(folder, "results", experiment, id, "report.html"), "utf8");
-    expect(report).toMatch(/he run failed because the chain forked at (or before )?height \d+: member-0 finalized/);
+    expect(report).toMatch(/he run failed because the chain forked at (or before )?height \d+\./);
     expect(report).toContain("The final blocks of each branch");
     const query =
       "SELECT max(hashes)::INT AS most FROM (SELECT count(DISTINCT hash) AS hashes FROM chain_blocks GROUP BY height)";
@@ -116,10 +118,9 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
     const shorter = ["workload.phases={warmup: 1s, measure: 30s}", "workload.timeout=5s", "network.chain.settle=5s"];
     const outcome = await runTwins(file, ...shorter);
     expectVerdict(outcome, "fail");
-    const { objectives, checkers = [] } = outcome.summary;
-    const causes = objectives.flatMap(({ cause }) => cause ?? []).join("; ");
-    expect(causes).toMatch(/^the chain forked at .*twins have 50 % of the voting weight, more than a third/);
+    const { checkers = [] } = outcome.summary;
     const fork = checkers.flatMap(({ violations }) => violations).find(({ kind }) => kind === "forked-chain");
+    expect(fork?.text).toMatch(/^the chain forked at .*twins have 50 % of the voting weight, more than a third/);
     expect(fork?.proof?.heads.toSorted()).toEqual(["height", "member-2", "member-3"]);
   });
 

@@ -15,6 +15,8 @@ test.skipIf(!cluster.available)("two twins among four QBFT validators fork the c
     cluster.environment(),
   );
   expectVerdict(run, "fail");
-  const cause = expect.stringMatching(/^the chain forked at .*50 % of the voting weight, more than a third$/);
-  expect(run.summary.objectives).toContainEqual(expect.objectContaining({ metric: "forked_heights", cause }));
+  const text = expect.stringMatching(/^the chain forked at .*50 % of the voting weight, more than a third$/);
+  expect(run.summary.properties).toContainEqual(
+    expect.objectContaining({ name: "agreement", state: "violated", text }),
+  );
 });

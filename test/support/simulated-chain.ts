@@ -1,16 +1,19 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { outcomeOf } from "../../analysis/properties.ts";
+import { verdictOf } from "../../analysis/summary.ts";
+import { chain as chainChecker } from "../../checkers/chain/checker.ts";
 import { judge } from "../../checkers/chain/judge.ts";
-import { readObserved } from "../../checkers/chain/read.ts";
+import { type Observed, readObserved } from "../../checkers/chain/read.ts";
 import { record } from "../../checkers/chain/record.ts";
-import type { BuiltInJudgement, BuiltInRecording, WorkerFiles } from "../../checkers/checker.ts";
+import type { BuiltInRecording, WorkerFiles } from "../../checkers/checker.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { Objective } from "../../schema/objectives.ts";
 import type { FaultEvidence, RunSpec } from "../../schema/run.ts";
 import { validatorFields } from "../../schema/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
-import { type BlockReader, NoEntry, UnreadableAnswer } from "../../workloads/core/connector.ts";
+import { type BlockReader, NoBlock, UnreadableAnswer } from "../../workloads/core/connector.ts";
 import { VirtualClock } from "../unit/workloads/support/virtual-clock.ts";
 import { uniformRandom } from "./random.ts";
 
@@ -48,12 +51,19 @@ export interface SimulatedChain {
   idOf?(sentMs: number): string;
   /** Returns the heights of the blocks that contain a transaction. */
   placesOf(id: string, sentMs: number): number[];
+  /** Lets the branches have different transactions than `placesOf` has planned. */
+  contentsOf?(height: number, branch: string, planned: (height: number) => string[]): string[];
   /** Returns the time that a member needs for an answer. */
   latencyMs(member: number): number;
   /** The share of requests for blocks that fail for no reason. */
   errors: number;
   faults: Partial<FaultEvidence>[];
   objectives: Partial<Objective>[];
+  recover?: number;
+  waive?: string[];
+  /** The operations that count as transactions. @default the one operation of the load */
+  operations?: string[];
+  isAcknowledged?(sentMs: number): boolean;
 }
 
 export function randomOf(seed: number) {
@@ -115,7 +125,7 @@ export function healthyChain(seed: number): SimulatedChain {
 }
 
 /** Watches a simulated chain under load with the real recorder, writes and reads its files, and judges them. */
-export async function judgeSimulated(chain: SimulatedChain, seed = 1): Promise<BuiltInJudgement> {
+export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
   const clock = new VirtualClock();
   const { random } = randomOf(seed + 1_000);
   const contents = new Map<number, string[]>();
@@ -137,36 +147,57 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1): Promise<B
     }),
     block: async ({ ordinal }, height) => {
       const { head, branch, hasOnlyHeaders, lacks, changes, keeps = Number.POSITIVE_INFINITY } = await look(ordinal);
-      if (chain.isLog && (height > head || height === lacks)) throw new NoEntry("there is no entry");
+      if (chain.isLog && (height > head || height === lacks)) throw new NoBlock("there is no entry");
       if (height === changes) return { hash: `changed-${height}`, transactions: [] };
       if (height > head || height <= head - keeps || random() < chain.errors)
         throw new UnreadableAnswer("no such block");
-      const hash = chain.hashOf(height, branch !== undefined && height >= branch.from ? branch.name : "main");
-      return { hash, transactions: hasOnlyHeaders ? [] : (contents.get(height) ?? []) };
+      const name = branch !== undefined && height >= branch.from ? branch.name : "main";
+      const planned = (one: number) => contents.get(one) ?? [];
+      const transactions = chain.contentsOf?.(height, name, planned) ?? planned(height);
+      return { hash: chain.hashOf(height, name), transactions: hasOnlyHeaders ? [] : transactions };
     },
   };
   const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);
   if (chain.isLog) spec.chain.isLog = true;
-  const signal = new AbortController().signal;
-  const work = Array.from({ length: chain.workers }, async (_, index) => {
+  const send = (sentMs: number) => {
+    const transaction = chain.idOf?.(sentMs) ?? `tx-${sentMs}`;
+    for (const height of chain.placesOf(transaction, sentMs))
+      contents.set(height, [...(contents.get(height) ?? []), transaction]);
+    return { transaction, ok: chain.isAcknowledged?.(sentMs) ?? true };
+  };
+  if (chain.operations) spec.chain.operations = chain.operations;
+  return await judgeRecordings(spec, await recordLoad(spec, clock, reader, chain.workers, send), chain);
+}
+
+/** Returns the times at which a worker sends a transaction. */
+export const sendTimes = (worker: number): number[] =>
+  Array.from({ length: (loadToMs - loadFromMs) / 250 }, (_, index) => loadFromMs + worker + 250 * index);
+
+/** Runs the real recorder of each worker on a virtual clock. */
+export async function recordLoad(
+  spec: ReturnType<typeof specOf>,
+  clock: VirtualClock,
+  reader: BlockReader,
+  workers: number,
+  send: (sentMs: number) => { readonly transaction: string; readonly ok: boolean },
+): Promise<BuiltInRecording[]> {
+  const { signal } = new AbortController();
+  const work = Array.from({ length: workers }, async (_, index) => {
     const recorder = record({ spec, index, clock, stop: signal, over: signal }, spec.chain, reader);
-    for (let sentMs = loadFromMs + index; sentMs < loadToMs; sentMs += 250) {
+    for (const sentMs of sendTimes(index)) {
       await sleepUntil(clock, sentMs * 1000);
-      const transaction = chain.idOf?.(sentMs) ?? `tx-${sentMs}`;
-      for (const height of chain.placesOf(transaction, sentMs))
-        contents.set(height, [...(contents.get(height) ?? []), transaction]);
+      const { transaction, ok } = send(sentMs);
       const times = { intendedUs: sentMs * 1000, sentUs: sentMs * 1000, completedUs: sentMs * 1000 };
-      recorder.completed?.(
-        { operation: "send", ...times, outcome: { ok: true, endpoint: 0, attempts: 1, transaction } },
-        true,
-      );
+      const sent = { endpoint: 0, attempts: 1, transaction };
+      const outcome = ok ? { ok, ...sent } : { ok, code: "timeout", ...sent };
+      recorder.completed?.({ operation: "send", ...times, outcome }, true);
     }
     await sleepUntil(clock, loadToMs * 1000);
     await recorder.afterLoad?.();
     return await recorder.finish();
   });
   await clock.runUntil(Promise.all(work));
-  return await judgeRecordings(spec, await Promise.all(work), chain);
+  return await Promise.all(work);
 }
 
 export const specOf = (members: number, depth: number, twins: readonly number[] = []) =>
@@ -181,11 +212,8 @@ export const specOf = (members: number, depth: number, twins: readonly number[] 
     chain: { depth, settleMs, operations: ["send"] },
   }) as RunSpec & { readonly chain: NonNullable<RunSpec["chain"]> };
 
-export async function judgeRecordings(
-  spec: ReturnType<typeof specOf>,
-  recordings: BuiltInRecording[],
-  chain: SimulatedChain,
-) {
+/** Writes the files of each worker, and reads them as the analysis does. */
+export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording[]): Promise<Observed[]> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-chain-"));
   try {
     const observations = [];
@@ -197,10 +225,42 @@ export async function judgeRecordings(
       } as unknown as WorkerFiles["result"];
       observations.push(await readObserved({ spec, result, read: (name, read) => read(join(folder, name)) }));
     }
-    const experiment = { network: { system: "custom" } } as Experiment;
-    const [faults, objectives] = [chain.faults as FaultEvidence[], chain.objectives as Objective[]];
-    return judge({ spec, experiment, faults, objectives, observations, measureFromMs: loadFromMs }, spec.chain);
+    return observations.filter((one) => one !== null);
   } finally {
     await rm(folder, { recursive: true });
   }
 }
+
+type Conditions = Pick<SimulatedChain, "faults" | "objectives" | "recover" | "waive">;
+
+/** Judges observations, and adds the state of each property as the verdict has it. */
+export function judgeObserved(spec: ReturnType<typeof specOf>, observations: Observed[], conditions: Conditions) {
+  const { recover, waive } = conditions;
+  const objectives = conditions.objectives as Objective[];
+  const experiment = { network: { system: "custom" }, objectives, recover, waive } as Experiment;
+  const faults = conditions.faults.map((fault) => ({ members: [], ...fault })) as FaultEvidence[];
+  const run = {
+    spec,
+    experiment,
+    faults,
+    objectives,
+    observations,
+    measureFromMs: loadFromMs,
+    startAtMs: 0,
+    workers: [],
+  };
+  const judgement = judge(run, spec.chain);
+  const { properties } = outcomeOf(chainChecker, judgement, experiment);
+  return {
+    ...judgement,
+    verdict: verdictOf([], [], properties),
+    states: Object.fromEntries(properties.map(({ name, state }) => [name, state])),
+    texts: Object.fromEntries(properties.map(({ name, text }) => [name, text])),
+  };
+}
+
+export const judgeRecordings = async (
+  spec: ReturnType<typeof specOf>,
+  recordings: BuiltInRecording[],
+  conditions: Conditions,
+) => judgeObserved(spec, await readRecordings(spec, recordings), conditions);

@@ -222,11 +222,19 @@ export interface Trial {
   readonly meaning: (answer: Answer) => string;
 }
 
-/** A member answered, but not with what was asked for. For example, it has pruned the block. */
+/** A member answered, but not with what was asked for. For example, it refused the request. */
 export class UnreadableAnswer extends Error {}
 
-/** A member of a replicated log answered that it has no entry at a position. */
-export class NoEntry extends UnreadableAnswer {}
+/** A member answered that it has no block at a height. The height may be empty, pruned, or not yet indexed. */
+export class NoBlock extends UnreadableAnswer {}
+
+/** A block as a member returned it. */
+export interface Block {
+  readonly hash: string;
+  /** The hash of the previous block, if the reader knows it. */
+  readonly parent?: string;
+  readonly transactions: readonly string[];
+}
 
 /** Reads the chain of one member at a time. Each function throws {@link UnreadableAnswer}, or another error if there is no answer. */
 export interface BlockReader {
@@ -234,7 +242,8 @@ export interface BlockReader {
   head(member: Endpoint): Promise<number>;
   /** Returns the height of the latest final block. It is absent if blocks become final at a fixed depth. */
   final?(member: Endpoint): Promise<number>;
-  block(member: Endpoint, height: number): Promise<{ readonly hash: string; readonly transactions: readonly string[] }>;
+  /** @throws NoBlock if the member has no block at that height */
+  block(member: Endpoint, height: number): Promise<Block>;
 }
 
 /** The exports of `workloads/<system>/connector.ts`. */

@@ -4,10 +4,11 @@ import type { Language, Variables } from "../../schema/expressions.ts";
 import type { Endpoint, RunSpec } from "../../schema/run.ts";
 import { blockLanguage, type ChainRequests, headLanguage } from "../../schema/systems/custom-chain.ts";
 import type { Request } from "../../schema/systems/custom-requests.ts";
-import { type BlockReader, NoEntry, UnreadableAnswer } from "../core/connector.ts";
+import { type Block, type BlockReader, NoBlock, UnreadableAnswer } from "../core/connector.ts";
+import type { Answer } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
 import { compileAskOnce } from "./ask.ts";
-import { compileHeight, compileList, compileValue, statusText, variablesOf } from "./meaning.ts";
+import { compileCondition, compileHeight, compileList, compileValue, statusText, variablesOf } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
 import { secretHeaderValues } from "./requests.ts";
 import { rpcErrorIn } from "./rpc-errors.ts";
@@ -25,56 +26,82 @@ export function describedBlocks(
   { head, block, final }: ChainRequests,
   client: Parameters<typeof compileAskOnce>[1],
 ): BlockReader {
-  const compile = <Value>(
-    request: Request,
-    language: Language,
-    read: (answer: Variables, height?: number) => Value,
-  ) => {
+  const compile = <Value>(request: Request, language: Language, read: Read<Value>) => {
     const ask = compileAskOnce(request, client, limitMs, language);
     const excerpt = compileExcerpt(secretHeaderValues(request));
     return async (endpoint: Endpoint, height?: number): Promise<Value> => {
       const answer = await ask(endpoint, { key: "", value: "", ...(height !== undefined && { height }) });
-      if (request === block && block.entry !== undefined && answer.status === 404)
-        throw new NoEntry("there is no entry");
       const variables = variablesOf(answer);
       try {
-        if (answer.status >= 300) throw new Error(statusText(answer));
-        return read(variables, height);
+        return read(answer, variables, height ?? 0);
       } catch (error) {
         const reason = rpcErrorIn(variables.json)?.message ?? messageOf(error);
-        throw new UnreadableAnswer(
-          excerpt(answer.body.length > 100 ? reason : `${reason}; the response is ${answer.body}`, 300),
-        );
+        const text = excerpt(answer.body.length > 100 ? reason : `${reason}; the response is ${answer.body}`, 300);
+        throw error instanceof NoBlock ? new NoBlock(text) : new UnreadableAnswer(text);
       }
     };
   };
   return {
-    head: compile(head, headLanguage, compileHeight(head.height)),
+    head: compile(head, headLanguage, readHeight(head.height)),
     ...(typeof final === "object" &&
-      "height" in final && { final: compile(final, headLanguage, compileHeight(final.height)) }),
-    block: compile(block, blockLanguage, block.entry === undefined ? compileBlock(block) : compileEntry(block.entry)),
+      "height" in final && { final: compile(final, headLanguage, readHeight(final.height)) }),
+    block: compile(block, blockLanguage, readBlock(block)),
   };
 }
 
-type ReadBlock = (answer: Variables, height?: number) => Awaited<ReturnType<BlockReader["block"]>>;
+type Read<Value> = (answer: Answer, variables: Variables, height: number) => Value;
 
-function compileBlock({ hash: expression = "", transactions }: ChainRequests["block"]): ReadBlock {
+function requireSuccess(answer: Answer): void {
+  if (answer.status >= 300) throw new Error(statusText(answer));
+}
+
+function readHeight(expression: string): Read<number> {
+  const heightIn = compileHeight(expression);
+  return (answer, variables) => {
+    requireSuccess(answer);
+    return heightIn(variables);
+  };
+}
+
+function readBlock(request: ChainRequests["block"]): Read<Block> {
+  const isAbsent = request.absent === undefined ? undefined : compileCondition(request.absent);
+  const heightIn = request.height === undefined ? undefined : compileHeight(request.height);
+  const contentIn = request.entry === undefined ? compileBlock(request) : compileEntry(request.entry);
+  return (answer, variables, height) => {
+    if (answer.status === 404) throw new NoBlock(statusText(answer));
+    if (isAbsent?.(variables) || (answer.status < 300 && isNullResult(variables.json)))
+      throw new NoBlock("the member has nothing at this height");
+    requireSuccess(answer);
+    const returned = heightIn?.(variables) ?? height;
+    if (returned !== height) throw new NoBlock(`the response is for height ${returned}`);
+    return contentIn(variables, height);
+  };
+}
+
+/** Recognizes a JSON-RPC response that has neither a result nor an error. */
+const isNullResult = (json: unknown): boolean =>
+  Object(json).result === null && "id" in Object(json) && !Object(json).error;
+
+type ContentIn = (variables: Variables, height: number) => Block;
+
+function compileBlock({ hash: expression = "", parent, transactions }: ChainRequests["block"]): ContentIn {
   const hashIn = compileValue(expression);
+  const parentIn = parent === undefined ? undefined : compileValue(parent);
   const transactionsIn = transactions === undefined ? () => [] : compileList(transactions);
-  return (answer, height = 0) => {
-    const hash = hashIn(answer);
+  return (variables, height) => {
+    const hash = hashIn(variables);
     if (hash === "") throw new Error(`${JSON.stringify(expression)} is empty`);
     if (Math.abs(Number(hash) - height) <= 1)
       throw new Error(`${JSON.stringify(expression)} gives a height, ${hash}, not a hash`);
-    return { hash, transactions: transactionsIn(answer) };
+    return { hash, ...(parentIn && { parent: parentIn(variables) }), transactions: transactionsIn(variables) };
   };
 }
 
 /** An entry counts as a block with one transaction. Its hash includes the position, because a duplicate must differ from its original. */
-function compileEntry(expression: string): ReadBlock {
+function compileEntry(expression: string): ContentIn {
   const entryIn = compileValue(expression);
-  return (answer, position) => {
-    const entry = entryIn(answer);
+  return (variables, position) => {
+    const entry = entryIn(variables);
     return { hash: digest("sha1", `${position} ${entry}`), transactions: [entry] };
   };
 }

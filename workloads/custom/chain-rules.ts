@@ -4,6 +4,7 @@ import type { z } from "zod";
 import { normalized } from "../../checkers/chain/transaction-watch.ts";
 import type { Endpoint } from "../../schema/run.ts";
 import type { Operation } from "../../schema/systems/custom-requests.ts";
+import { type Block, type BlockReader, NoBlock, UnreadableAnswer } from "../core/connector.ts";
 import type { Answer } from "../core/exchange.ts";
 import { describedBlocks } from "./blocks.ts";
 import { compileMeaning, compileTransaction } from "./meaning.ts";
@@ -11,61 +12,151 @@ import type { clientSchema } from "./parameters.ts";
 
 /** The longest wait for a new block or for a transaction. */
 const waitLimitMs = 30_000;
-/** A transaction that is in none of this many new blocks counts as not found. */
-const mostBlocks = 20;
+/** A transaction counts as not found once this many new blocks lack it, and this time has passed. */
+const lookUpLimit = { blocks: 20, ms: 3_000 };
+/** The two latest blocks are looked for among this many heights. */
+const recentHeights = 64;
+const pollMs = 100;
+
+type Send = (operation: Operation, values: { readonly key: string; readonly value: string }) => Promise<Answer>;
+type FoundBlock = Block & { readonly height: number };
 
 /** Returns the conformance rules of a `chain` section, which one node must keep. */
 export function chainRules(
   client: z.output<typeof clientSchema>,
   node: Endpoint,
-  send: (operation: Operation, values: { readonly key: string; readonly value: string }) => Promise<Answer>,
+  send: Send,
 ): Record<string, () => Promise<void>> {
   if (client.chain === undefined) return {};
-  const { head, block, final } = describedBlocks(client.chain, client);
-  const reaches = async (height: number, endMs: number): Promise<boolean> => {
-    while ((await head(node)) < height) {
-      if (performance.now() > endMs) return false;
-      await sleep(100);
-    }
-    return true;
-  };
-  const lookUp = async (operation: Operation, transaction: string): Promise<void> => {
-    const values = { key: randomUUID(), value: randomUUID() };
-    const [from, answer] = [(await head(node)) + 1, await send(operation, values)];
-    const meaning = compileMeaning(operation)(answer);
-    if ("code" in meaning) throw new Error("the operation failed");
-    const id = compileTransaction(transaction)(values, answer);
-    const [endMs, others] = [performance.now() + waitLimitMs, new Set<string>()];
-    for (let height = from; height < from + mostBlocks && (await reaches(height, endMs)); height += 1) {
-      for (const one of (await block(node, height)).transactions) others.add(one);
-      if ([...others].some((one) => normalized(one) === normalized(id))) return;
-    }
-    const [other] = others;
-    throw new Error(
-      `\`transaction\` gives ${id}, but the new blocks have ${other === undefined ? "no transactions" : other.slice(0, 200)}`,
-    );
-  };
-  const transactions = Object.entries(client.operations).flatMap(([name, operation]) => {
+  const reader = describedBlocks(client.chain, client);
+  const { head, final } = reader;
+  const chain = new NodeChain(reader, node);
+  const submitters = Object.entries(client.operations).flatMap(([name, operation]) => {
     const { transaction } = operation;
-    return transaction === undefined
-      ? []
-      : [[`the transaction of ${name} appears in a block`, () => lookUp(operation, transaction)]];
+    return transaction === undefined ? [] : { name, submit: () => submit(operation, transaction, send) };
   });
+  /** A chain without empty blocks grows only with transactions. */
+  const grow = async (): Promise<void> => void (await submitters[0]?.submit());
   return {
     "chain.head gives a height": async () => void (await head(node)),
-    ...Object.fromEntries(transactions),
-    "chain.block gives each height its own hash": async () => {
-      if (!(await reaches(2, performance.now() + waitLimitMs)))
-        throw new Error(`the head stays below 2. Start a node that produces blocks by itself`);
-      const height = await head(node);
-      const [latest, earlier] = [await block(node, height), await block(node, height - 1)];
-      if (latest.hash === earlier.hash) throw new Error(`heights ${height - 1} and ${height} both give ${latest.hash}`);
-    },
+    ...Object.fromEntries(
+      submitters.map(({ name, submit }) => [
+        `the transaction of ${name} appears in a block`,
+        async () => await chain.find(await head(node), await submit(), grow),
+      ]),
+    ),
+    "chain.block gives each height its own hash": async () => void (await chain.latestTwo(grow)),
+    ...(client.chain.block.parent !== undefined && {
+      "chain.block.parent gives the hash of the previous block": async () => {
+        const [latest, earlier] = await chain.latestTwo(grow);
+        if (normalized(latest.parent ?? "") !== normalized(earlier.hash))
+          throw new Error(
+            `it gives ${latest.parent} at height ${latest.height}, but block ${earlier.height} is ${earlier.hash}`,
+          );
+      },
+    }),
     ...(final && {
       "chain.final gives a height up to the head": async () => {
-        const [finalHeight, height] = [await final(node), await head(node)];
+        const finalHeight = await final(node);
+        const height = await head(node);
         if (finalHeight > height) throw new Error(`it gives ${finalHeight}, and chain.head gives ${height}`);
       },
     }),
   };
+}
+
+/** Sends a transaction, and returns its id. */
+async function submit(operation: Operation, transaction: string, send: Send): Promise<string> {
+  const values = { key: randomUUID(), value: randomUUID() };
+  const answer = await send(operation, values);
+  if ("code" in compileMeaning(operation)(answer)) throw new Error("the operation failed");
+  return compileTransaction(transaction)(values, answer);
+}
+
+/** The chain of one node. Heights may be empty, and the newest blocks may not be readable yet. */
+class NodeChain {
+  readonly #reader: BlockReader;
+  readonly #node: Endpoint;
+  /** The last error for a block. Any other error takes precedence over "no block". */
+  #problem: Error | undefined;
+
+  constructor(reader: BlockReader, node: Endpoint) {
+    this.#reader = reader;
+    this.#node = node;
+  }
+
+  /**
+   * Looks for a transaction in the blocks above a height.
+   *
+   * @param grow Makes the chain grow, for a node that returns a block only once the next one exists
+   */
+  async find(above: number, id: string, grow: () => Promise<void>): Promise<void> {
+    const beganMs = performance.now();
+    const unread = new Set<number>();
+    let seenUpTo = above;
+    let blocks = 0;
+    let other: string | undefined;
+    const isOver = (ms: number) => ms > waitLimitMs || (blocks >= lookUpLimit.blocks && ms > lookUpLimit.ms);
+    for (let round = 1; !isOver(performance.now() - beganMs); round += 1) {
+      const head = await this.#reader.head(this.#node);
+      // The first block can have any height.
+      for (let height = seenUpTo === 0 ? Math.max(1, head - recentHeights) : seenUpTo + 1; height <= head; height += 1)
+        unread.add(height);
+      seenUpTo = Math.max(seenUpTo, head);
+      for (const height of unread) {
+        if (performance.now() - beganMs > waitLimitMs) break;
+        const block = await this.#block(height);
+        if (block?.transactions.some((one) => normalized(one) === normalized(id))) return;
+        if (block === undefined) continue;
+        for (const lower of unread) if (lower <= height) unread.delete(lower);
+        blocks += 1;
+        other ??= block.transactions[0]?.slice(0, 200);
+      }
+      if (unread.size > 0 && round % 10 === 0) await grow();
+      await sleep(pollMs);
+    }
+    if (blocks === 0 && this.#problem !== undefined) throw this.#problem;
+    throw new Error(`\`transaction\` gives ${id}, but the new blocks have ${other ?? "no transactions"}`);
+  }
+
+  /** Returns the two latest blocks that can be read and have different hashes, the later one first. */
+  async latestTwo(grow: () => Promise<void>): Promise<readonly [FoundBlock, FoundBlock]> {
+    const endMs = performance.now() + waitLimitMs;
+    const heads = new Set<number>();
+    for (;;) {
+      const head = await this.#reader.head(this.#node);
+      heads.add(head);
+      const found: FoundBlock[] = [];
+      for (let height = head; height > Math.max(0, head - recentHeights); height -= 1) {
+        const block = await this.#block(height);
+        const previous = found.at(-1);
+        if (block === undefined) continue;
+        if (previous !== undefined && previous.hash !== block.hash) return [previous, { ...block, height }];
+        // An empty height can be answered with the previous block, but the head is not empty.
+        if (previous !== undefined && heads.has(previous.height))
+          throw new Error(`heights ${height} and ${previous.height} both give ${block.hash}`);
+        found.push({ ...block, height });
+      }
+      if (found.length === 0 && heads.size > 3 && this.#problem !== undefined) throw this.#problem;
+      if (performance.now() > endMs) {
+        if (found.length === 0 && this.#problem !== undefined) throw this.#problem;
+        throw new Error(
+          "the node has fewer than two blocks. Start a node that produces blocks, or describe a `transaction`",
+        );
+      }
+      await grow();
+      await sleep(5 * pollMs);
+    }
+  }
+
+  async #block(height: number): Promise<Block | undefined> {
+    try {
+      return await this.#reader.block(this.#node, height);
+    } catch (error) {
+      if (!(error instanceof UnreadableAnswer)) throw error;
+      const isWeaker = error instanceof NoBlock && this.#problem !== undefined;
+      if (!isWeaker) this.#problem = new Error(`height ${height}: ${error.message}`);
+      return undefined;
+    }
+  }
 }

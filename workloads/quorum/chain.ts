@@ -19,6 +19,8 @@ export function blocks(): BlockReader {
       block: {
         ...call("eth_getBlockByNumber", "{height.hex()}", false),
         hash: "json.result.hash",
+        parent: "json.result.parentHash",
+        height: "json.result.number",
         transactions: "json.result.transactions",
       },
       final: "head",

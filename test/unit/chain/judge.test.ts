@@ -9,12 +9,13 @@ function judgeWith(
   const chain: SimulatedChain = plainChain({ ...changes, view: (member, ms) => view(chain, member, ms) });
   return judgeSimulated(chain);
 }
-const texts = (doubts: readonly { readonly text: string }[] = []): string => doubts.map(({ text }) => text).join("\n");
+const textsOf = (doubts: readonly { readonly text: string }[] = []): string =>
+  doubts.map(({ text }) => text).join("\n");
 const lossObjective = [{ metric: "lost_transactions", max: 0 }];
 
 describe("metrics", () => {
   test("a plain chain has its block time, and a transaction is final with the next block", async () => {
-    const { metrics, text, warnings } = await judgeSimulated(plainChain());
+    const { metrics, texts, verdict, warnings } = await judgeSimulated(plainChain());
     expect(metrics).toMatchObject({
       block_time: 1_000,
       finality_gap: 1_000,
@@ -23,9 +24,15 @@ describe("metrics", () => {
       catch_up_time: 0,
     });
     expect(metrics).toMatchObject({ "send.finality.max": 1_000, "send.finality.p50": 500, "send.inclusion.p50": 500 });
-    expect(text).toBe(
-      "18 final heights were compared at 4 members, without a fork; of 48 acknowledged transactions, none was lost",
-    );
+    expect(verdict).toBe("pass");
+    expect(texts).toEqual({
+      agreement: "18 final heights were compared at 4 members",
+      retention: "18 final heights did not change; 18 were read again after the load, at 4 members",
+      recovery: "the chain reached final height 18 at 12 s",
+      "catch-up": "4 members reached height 18",
+      inclusion: "of 48 acknowledged transactions, none was lost",
+      uniqueness: "48 transactions were found, each once",
+    });
     expect(warnings).toEqual([]);
   });
 
@@ -82,8 +89,8 @@ describe("metrics", () => {
     );
     const never = Number.POSITIVE_INFINITY;
     expect(judgement.metrics).toMatchObject({ lost_transactions: 8, finality_gap: never, "send.finality.p90": never });
-    expect(judgement.explain?.("finality_gap")).toBe("the chain never finalized another block");
-    expect(texts(judgement.warnings)).toContain("The chain finalized no block after height 16");
+    expect(judgement.explain?.("finality_gap")).toBe("the chain halted and never resumed");
+    expect(judgement.violations).toMatchObject([{ kind: "stalled-chain", cause: "the chain halted at height 16" }]);
   });
 
   test("a lost transaction is listed, with a warning if no objective covers it", async () => {
@@ -92,7 +99,7 @@ describe("metrics", () => {
     const { metrics, tables, warnings } = await judgeSimulated(lostAt);
     expect(metrics.lost_transactions).toBe(1);
     expect(tables?.at(-1)?.rows).toEqual([["tx-5000", "send", "member-0", "4 s", "no block"]]);
-    expect(texts(warnings)).toBe("1 of 48 acknowledged transactions did not reach the final chain.");
+    expect(textsOf(warnings)).toBe("1 of 48 acknowledged transactions did not reach the final chain.");
   });
 });
 
@@ -103,8 +110,8 @@ test("a fork is shown as its branches", async () => {
   }));
   expect(violations.map(({ kind }) => kind)).toEqual(["forked-chain"]);
   expect(violations[0]).toMatchObject({
-    cause:
-      "the chain forked at height 9: member-0 and member-1 finalized block main-9, but member-2 and member-3 finalized block other-9",
+    cause: "the chain forked at height 9",
+    text: "the chain forked at height 9, seen at 3.1 s: member-0 and member-1 finalized block main-9, but member-2 and member-3 finalized block other-9; final blocks differ at 2 heights, up to 10",
     atMs: 3_100,
     proof: {
       heads: ["height", "member-0 and member-1", "member-2 and member-3"],
@@ -133,7 +140,7 @@ test("a member that returns only headers is named, and causes no lost transactio
     hasOnlyHeaders: member === 0,
   }));
   expect(metrics).toMatchObject({ lost_transactions: 0, duplicate_transactions: 0 });
-  expect(texts(warnings)).toContain("for block 7, member-0 returned 0 transactions and member-1 returned 4");
+  expect(textsOf(warnings)).toContain("for block 7, member-0 returned 0 transactions and member-1 returned 4");
 });
 
 test("the coverage names a member of which few blocks were read", async () => {
@@ -186,7 +193,7 @@ describe("no verdict", () => {
     [
       "no transaction is ever found",
       () => judgeSimulated(plainChain({ placesOf: () => [] })),
-      "none of 48 acknowledged transactions was found in a block: the load sent tx-1000, and no block had a transaction",
+      "none of 48 acknowledged transactions was found in the chain: the load sent tx-1000, and no block had one",
     ],
     [
       "all members stop answering",
@@ -218,13 +225,13 @@ describe("no verdict", () => {
   ])("is given if %s", async (_, judged, text) => {
     const { violations = [], unknown } = await judged();
     expect(violations).toEqual([]);
-    expect(texts(unknown)).toContain(text);
+    expect(textsOf(unknown)).toContain(text);
   });
 
   test("a transaction whose block the chain is still finalizing is not counted as lost", async () => {
     const { metrics, unknown } = await judgeSimulated(plainChain({ objectives: lossObjective, depth: 35 }, 100));
     expect(metrics.lost_transactions).toBe(0);
-    expect(texts(unknown)).toContain("were not yet final when the wait ended");
+    expect(textsOf(unknown)).toContain("were not yet final when the wait ended");
   });
 
   test("a transaction that may be in an unread block is not counted as lost", async () => {
@@ -236,7 +243,7 @@ describe("no verdict", () => {
     };
     const { metrics, unknown } = await judgeSimulated({ ...chain, hashOf });
     expect(metrics.lost_transactions).toBe(0);
-    expect(texts(unknown)).toContain("1 acknowledged transaction may or may not be in the final chain");
+    expect(textsOf(unknown)).toContain("1 acknowledged transaction may or may not be in the final chain");
   });
 });
 

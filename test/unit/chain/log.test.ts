@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { inLogTerms } from "../../../checkers/chain/log-terms.ts";
 import { judgeSimulated, loadToMs, plainChain, type SimulatedChain, type View } from "../../support/simulated-chain.ts";
 
 /** A log with one position for each transaction of the load. `defect` changes what a member shows. */
@@ -23,11 +22,24 @@ async function outcomeOf(log: SimulatedChain) {
 }
 
 test("a correct log passes, in the terms of a log", async () => {
-  const { texts, text, metrics } = await outcomeOf(logWith());
-  expect([texts, metrics.lost_entries]).toEqual([[], 0]);
-  expect(text).toMatch(
-    /^\d+ positions were compared at 3 members, without a difference; of 48 acknowledged entries, none/,
-  );
+  const { verdict, texts, titles, metrics } = await judgeSimulated(logWith());
+  expect([verdict, metrics.lost_entries]).toEqual(["pass", 0]);
+  expect(texts).toMatchObject({
+    agreement: "57 positions were compared at 3 members",
+    inclusion: "of 48 acknowledged entries, none was lost",
+  });
+  expect(titles).toMatchObject({ agreement: "Members agree on entries", retention: "Entries stay" });
+});
+
+test("a position without an entry at all members is a marker", async () => {
+  const log = logWith(() => ({ lacks: 30 }));
+  log.placesOf = (_, sentMs) => [log.heightAt(sentMs) + 1].map((position) => (position === 30 ? 31 : position));
+  expect((await judgeSimulated(log)).verdict).toBe("pass");
+});
+
+test("a member's error is quoted as it is", async () => {
+  const { texts } = await judgeSimulated(logWith((member, ms) => (member === 2 && ms > 9_000 ? { keeps: 20 } : {})));
+  expect(texts.retention).toMatch(/requests for their entries after the load; .* position \d+: no such block$/);
 });
 
 test("a member that restarts with a shorter log and catches up is correct", async () => {
@@ -37,12 +49,15 @@ test("a member that restarts with a shorter log and catches up is correct", asyn
   expect((await outcomeOf(restarts)).texts).toEqual([]);
 });
 
-test.each(["lacks", "changes"])("a member that later %s one old entry fails the run", async (defect) => {
+test.each([
+  ["lacks", "lost"],
+  ["changes", "replaced"],
+])("a member that later %s one old entry fails the run", async (defect, deed) => {
   const { kinds, texts } = await outcomeOf(
     logWith((member, ms) => (member === 1 && ms > 9_000 ? { [defect]: 11 } : {})),
   );
   expect(kinds).toEqual(["forked-chain", "changed-final-block"]);
-  expect(texts[1]).toContain("member-1 replaced its entry at position 11");
+  expect(texts[1]).toContain(`member-1 ${deed} its entry at position 11`);
 });
 
 test("a log that vanishes at all members has lost its entries", async () => {
@@ -76,9 +91,4 @@ test("an entry that is appended twice fails the run", async () => {
 test("entries that cannot be read again leave the run without a verdict", async () => {
   const { kinds, texts } = await outcomeOf(logWith((member, ms) => (member === 2 && ms > 9_000 ? { keeps: 20 } : {})));
   expect([kinds, texts]).toEqual([[], [expect.stringMatching(/did not answer \d+ requests for their entries/)]]);
-});
-
-test("names of fields and metrics are not reworded", () => {
-  const names = "chain.block, `transaction`, block_lag and network.chain.settle";
-  expect(inLogTerms(`Final blocks of the chain. See ${names}.`)).toBe(`Entries of the log. See ${names}.`);
 });

@@ -6,14 +6,14 @@ import { describe, expect, type TestContext, test } from "vitest";
 import { planRun } from "../../../components/workload/run-spec.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import { runSpecSchema } from "../../../schema/run.ts";
-import { NoEntry, UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { NoBlock, UnreadableAnswer } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { checkServer } from "../../../workloads/custom/conformance.ts";
 import { blocks, connect, role } from "../../../workloads/custom/connector.ts";
 import { clientSchema } from "../../../workloads/custom/parameters.ts";
 import { prepareNetwork } from "../../../workloads/custom/prepare.ts";
 import { blocks as quorumBlocks } from "../../../workloads/quorum/connector.ts";
-import { stubChain, stubSection } from "../../support/stub-chain.ts";
+import { type StubShape, stubChain, stubSection } from "../../support/stub-chain.ts";
 
 const endpointAt = (url: string, ordinal = 0) => ({ group: "member", ordinal, pod: `member-${ordinal}`, url });
 
@@ -67,7 +67,7 @@ describe("a replicated log", () => {
     const [first, second] = [await read(1), await read(2)];
     expect([spec.chain?.isLog, first?.transactions, second?.transactions]).toEqual([true, ["same"], ["same"]]);
     expect(first?.hash).not.toBe(second?.hash);
-    await expect(read(3)).rejects.toThrow(NoEntry);
+    await expect(read(3)).rejects.toThrow(NoBlock);
   });
 
   test("without HTTP and without roles, a member that returns its last position counts as running", async () => {
@@ -152,13 +152,29 @@ describe("reading a chain", () => {
     await expect(reader?.block(node, 2)).rejects.toThrow(UnreadableAnswer);
   });
 
-  test("quorum reads Ethereum's blocks, and a block that a node lacks is unreadable", async (t) => {
+  test("quorum reads Ethereum's blocks, and recognizes a block that a node lacks", async (t) => {
+    const block = { hash: "0xab", parentHash: "0xaa", number: "0xff", transactions: ["0xcd"] };
     const node = await rpcServer(t, (method, [height]) =>
-      method === "eth_blockNumber" ? "0xff" : height === "0xff" ? { hash: "0xab", transactions: ["0xcd"] } : null,
+      method === "eth_blockNumber" ? "0xff" : height === "0xff" ? block : null,
     );
     const reader = quorumBlocks();
-    expect(await reader.block(node, await reader.head(node))).toEqual({ hash: "0xab", transactions: ["0xcd"] });
-    await expect(reader.block(node, 256)).rejects.toThrow(UnreadableAnswer);
+    const expected = { hash: "0xab", parent: "0xaa", transactions: ["0xcd"] };
+    expect(await reader.block(node, await reader.head(node))).toEqual(expected);
+    await expect(reader.block(node, 256)).rejects.toThrow(NoBlock);
+  });
+
+  test.for<[string, object, unknown, boolean]>([
+    ["a null result", {}, null, true],
+    ["a block of another height", { height: "json.result.slot" }, { slot: 4, hash: "h" }, true],
+    ["a response that `absent` describes", { absent: "has(json.result.skipped)" }, { skipped: true }, true],
+    ["any other response without a hash", {}, { skipped: true }, false],
+  ])("%s (%j, %j) means that there is no block: %s", async ([, fields, result, isAbsent], t) => {
+    const node = await rpcServer(t, () => result);
+    const block = { ...call("block", "{height}"), hash: "json.result.hash", transactions: "[]", ...fields };
+    const reader = blocks(specOf(withChain({ block })).parameters);
+    const error = await reader?.block(node, 5).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(UnreadableAnswer);
+    expect(error instanceof NoBlock).toBe(isAbsent);
   });
 
   test.each([
@@ -235,8 +251,8 @@ describe("an experiment is refused if it has", () => {
 });
 
 describe("conformance", () => {
-  const problems = async ({ onTestFinished }: TestContext, network: object) => {
-    const { endpoints, close } = await stubChain(1, 50);
+  const problems = async ({ onTestFinished }: TestContext, network: object, shape: StubShape = {}) => {
+    const { endpoints, close } = await stubChain(1, 50, shape);
     onTestFinished(close);
     const findings = await checkServer(endpoints[0]?.url ?? "", undefined, specOf(network).parameters);
     return findings.flatMap(({ rule, problem }) => (problem === undefined ? [] : `${rule}: ${problem}`));
@@ -244,6 +260,25 @@ describe("conformance", () => {
 
   test("accepts a correct section", async (t) => {
     expect(await problems(t, custom())).toEqual([]);
+  });
+
+  const linked = { ...stubSection.chain.block, parent: "json.result.block.header.last_block_id.hash" };
+
+  test.for<[string, StubShape]>([
+    ["heights without a block", { emptyEvery: 2 }],
+    ["a large first height and no empty blocks", { firstHeight: 5_000_000, needsTransactions: true }],
+    ["no empty blocks, and a block that is readable only after the next", { needsTransactions: true, indexLag: 1 }],
+    ["many blocks before a transaction is included", { inclusionDelay: 30 }],
+    ["8 MB blocks", { padding: 8_000_000, needsTransactions: true }],
+  ])("accepts a chain with %s", async ([, shape], t) => {
+    expect(await problems(t, withChain({ block: linked }), shape)).toEqual([]);
+  });
+
+  test("finds a parent that is not the previous block", async (t) => {
+    const block = { ...linked, parent: "json.result.block_id.hash" };
+    expect(await problems(t, withChain({ block }))).toEqual([
+      expect.stringMatching(/^chain\.block\.parent .*: it gives \w+ at height \d+, but block \d+ is \w+$/),
+    ]);
   });
 
   test("shows both spellings of a transaction that does not match", async (t) => {

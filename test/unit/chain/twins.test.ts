@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { frameOf } from "../../../analysis/break/frame.ts";
+import { settingsOf } from "../../../analysis/break/schedule.ts";
 import { unexpectedExits } from "../../../analysis/metrics/pod-changes.ts";
 import { endpointsOf, type GroupPlan, planGroups, planSetup } from "../../../components/custom/custom-plan.ts";
 import { planRun } from "../../../components/workload/run-spec.ts";
@@ -6,7 +8,7 @@ import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment
 import { plainLink } from "../../../schema/links.ts";
 import { defineExperiment } from "../../../schema/load.ts";
 import { runSpecSchema } from "../../../schema/run.ts";
-import { faultChoices } from "../../../schema/study/fault-choices.ts";
+import { type FaultChoice, faultChoices } from "../../../schema/study/fault-choices.ts";
 import { UnreadableAnswer } from "../../../workloads/core/connector.ts";
 import { podRecord } from "../../support/conductor-results.ts";
 import { judgeSimulated, plainChain, type SimulatedChain, type View } from "../../support/simulated-chain.ts";
@@ -112,6 +114,19 @@ describe("the plan", () => {
     const [first] = faultChoices(experimentWith(oneTwin)).toSorted((one, other) => one.rank - other.rank);
     expect(first?.fault).toEqual({ kind: "partition", links: "twins" });
   });
+
+  test("the search waives the separation of twins only in runs without that partition", () => {
+    const experiment = experimentWith(oneTwin);
+    const waivedWith = (choice: FaultChoice) =>
+      settingsOf({ faults: [{ choice, gap: "back", atMs: 1_000 }], measureMs: 20_000, load: 1 }, frameOf(experiment))
+        .waive;
+    const { true: [separating] = [], false: others = [] } = Object.groupBy(faultChoices(experiment), ({ fault }) =>
+      String(fault.links === "twins"),
+    );
+    expect(waivedWith(separating ?? expect.fail())).toBe("[]");
+    expect(new Set(others.map(waivedWith))).toEqual(new Set(["[twins]"]));
+    expect(frameOf(experimentWith({})).waive).toBeUndefined();
+  });
 });
 
 test("a twin that crashes does not count as a restart", () => {
@@ -128,41 +143,82 @@ describe("the judgement", () => {
     twins: number,
     change: (member: number, ms: number, head: number) => Partial<View> | undefined,
     depth = 0,
+    faults = [twins === 1 ? cut([0, 1, 3], [4, 2]) : cut([0, 1, 2], [4, 5, 3])],
   ) {
-    const links = Array.from({ length: twins }, (_, one) => ({ from: `member-${one}`, to: `member-${4 + one}` }));
     const chain: SimulatedChain = plainChain({
-      ...{ depth, members: 4 + twins, twins: [0, 1].slice(0, twins) },
-      faults: [{ actedAtMs: 5_000, healedAtMs: 10_000, links, shape: { ...plainLink, cut: true } }],
+      depth,
+      members: 4 + twins,
+      twins: [0, 1].slice(0, twins),
+      faults,
       view: (member, ms) => ({ head: chain.heightAt(ms), ...change(member, ms, chain.heightAt(ms)) }),
     });
     return judgeSimulated(chain);
   }
+  function cut(one: number[], other: number[], actedAtMs = 5_000, healedAtMs = 10_000) {
+    const links = one.flatMap((from) => other.map((to) => ({ from: `member-${from}`, to: `member-${to}` })));
+    return { actedAtMs, healedAtMs, links, shape: { ...plainLink, cut: true } };
+  }
   const other = { branch: { name: "other", from: 11 } };
 
   test("twins may fork and get stuck after the partition has begun", async () => {
-    const { violations, unknown, text } = await judgeWith(1, (member, _, head) =>
+    const { verdict, texts } = await judgeWith(1, (member, _, head) =>
       member === 4 ? other : member === 0 ? { head: Math.min(head, 11) } : {},
     );
-    expect([violations, unknown]).toEqual([[], []]);
-    expect(text).toContain(
-      "compared at 3 members, without a fork; twins have 25 % of the voting weight, less than a third",
+    expect(verdict).toBe("pass");
+    expect(texts.twins).toBe(
+      "the copies of 1 validator were separated for 5 s, with honest members on both sides; twins have 25 % of the voting weight, less than a third",
     );
   });
 
   test("a fork among honest members names the weight of the twins", async () => {
-    const { violations = [] } = await judgeWith(2, (member) => (member >= 3 ? other : {}));
-    expect(violations.map(({ cause }) => cause)).toEqual([
-      "the chain forked at height 11: member-2 finalized block main-11, but member-3 finalized block other-11; twins have 50 % of the voting weight, more than a third",
-    ]);
+    const { texts } = await judgeWith(2, (member) => (member >= 3 ? other : {}));
+    expect(texts.agreement).toMatch(
+      /^the chain forked at height 11, .*member-3 finalized block other-11; .*; twins have 50 % of the voting weight, more than a third$/,
+    );
   });
 
   test("a replaced final block names the partition, and the weight once, without a promise for finality by depth", async () => {
-    const { violations = [] } = await judgeWith(1, (member, ms) => (member === 3 && ms < 11_000 ? other : {}), 2);
+    const { violations = [], texts } = await judgeWith(
+      1,
+      (member, ms) => (member === 3 && ms < 11_000 ? other : {}),
+      2,
+    );
     expect(violations.map(({ cause }) => cause)).toEqual([
-      "the chain forked at height 11: member-1 and member-2 finalized block main-11, but member-3 finalized block other-11",
-      "member-3 replaced its final block at height 11 after the partition healed; twins have 25 % of the voting weight, less than a third (the limit of BFT protocols, which finality by depth need not meet)",
+      "the chain forked at height 11",
+      "member-3 replaced its final block at height 11 after the partition healed",
     ]);
+    expect(texts.agreement).toContain(
+      "less than a third (the limit of BFT protocols, which finality by depth need not meet)",
+    );
+    expect(texts.retention).not.toContain("voting weight");
     expect(violations[0]?.proof?.rows.at(-1)?.[0]).toMatch(/^\d+ \(shared\)$/);
+  });
+
+  test.each([
+    ["there is no partition", [], "no partition separated the copies"],
+    ["the partition separates only honest members", [cut([1], [2, 3])], "no partition separated the copies"],
+    ["all honest members are on one side", [cut([4], [0, 1, 2, 3])], "did not leave each copy with honest members"],
+    ["only the link between the copies is cut", [cut([0], [4])], "did not leave each copy with honest members"],
+    [
+      "another partition isolates a copy at the same time",
+      [cut([0, 1, 3], [4, 2]), cut([4], [2])],
+      "did not leave each copy with honest members",
+    ],
+    [
+      "the partition is too short for a block",
+      [cut([0, 1, 3], [4, 2], 5_000, 5_500)],
+      "the partition lasted 500 ms, and a block needs about 2 s",
+    ],
+  ])("healthy twins give no verdict if %s", async (_, faults, reason) => {
+    const { verdict, texts } = await judgeWith(1, () => ({}), 0, faults);
+    expect(verdict).toBe("invalid");
+    expect(texts.twins).toContain(reason);
+  });
+
+  test("copies that are isolated in turn leave the property unchecked", async () => {
+    const turns = [cut([4], [0, 1, 2, 3], 4_000, 7_000), cut([0], [4, 1, 2, 3], 7_000, 10_000)];
+    const { verdict, states } = await judgeWith(1, () => ({}), 0, turns);
+    expect([verdict, states.twins]).toEqual(["pass", "not-checked"]);
   });
 
   test.each<[string, Parameters<typeof judgeWith>[1], string]>([

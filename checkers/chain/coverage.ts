@@ -1,0 +1,156 @@
+import { formatCount, formatTenths, plural } from "../../analysis/report/format.ts";
+import { endOfFault, startOfFault } from "../../schema/run.ts";
+import type { MemberProgress } from "./catch-up.ts";
+import type { FinalBlocks } from "./final-blocks.ts";
+import type { Timeline } from "./heights.ts";
+import { type ChainRun, type Findings, fixes, lastErrorAt, listOf, podOf, timeOf } from "./run.ts";
+import { never } from "./wait.ts";
+
+/** The share of the run's final heights that must have been compared. */
+const leastCompared = 0.9;
+/** A fork can heal unnoticed while a member finalizes this many times, for this long, and none of its blocks is read. */
+const mostUnread = { rises: 4, ms: 5_000 };
+/** The same is true of a member that does not answer for this long. Until this long after a fault, that is expected. */
+const longestSilenceMs = 10_000;
+
+/**
+ * Adds the evidence that members agree, or the reason why too little was compared.
+ *
+ * @returns a clause that states how much was compared
+ */
+export function judgeCoverage(
+  run: ChainRun,
+  blocks: FinalBlocks,
+  members: readonly MemberProgress[],
+  found: Findings,
+): string {
+  const { terms, all } = run;
+  const isAlone = members.length === 1;
+  const property = isAlone ? "retention" : "agreement";
+  const doubt = whyTooFew(run, blocks, members) ?? whyUnobserved(run, members);
+  if (doubt !== undefined) found.unknown.push({ ...doubt, property });
+  if (all.hole !== undefined) {
+    const { member, from, to } = all.hole;
+    found.warnings.push({
+      text: `${podOf(run, member)} returned no block at heights ${from} to ${to}, although its later blocks build on blocks there.`,
+      fix: "That is normal after a state sync. Otherwise, read the member's log.",
+    });
+  }
+  const shared = blocks.heights.filter((height) => blocks.readers(height) >= (isAlone ? 1 : 2));
+  const counts = members.map(({ endpoint }, place) => ({
+    pod: endpoint.pod,
+    read: shared.filter((height) => blocks.has(place, height)).length,
+  }));
+  const readers = counts.filter(({ read }) => read > 0).length;
+  const [least] = counts.sort((one, other) => one.read - other.read);
+  const fewest =
+    least && least.read < leastCompared * shared.length - 1
+      ? ` (${formatCount(least.read)} of them at ${least.pod})`
+      : "";
+  const text = `${plural(shared.length, terms.finalHeight)} ${shared.length === 1 ? "was" : "were"} compared at ${plural(readers, "member")}${fewest}`;
+  if (isAlone) found.notApplicable.push("agreement");
+  else if (shared.length > 0) found.held.agreement = text;
+  else if (doubt === undefined)
+    found.unknown.push({ text: `no ${terms.finalBlock} was read from two members.`, fix: fixes.logs, property });
+  return text;
+}
+
+type Advice = { readonly text: string; readonly fix: string };
+
+function whyTooFew(run: ChainRun, blocks: FinalBlocks, members: readonly MemberProgress[]): Advice | undefined {
+  const { terms, all, heads, finals, startHeight: start } = run;
+  const fix = `${fixes.section} ${fixes.pruned}`;
+  const finalAtEnd = finals.at(all.endMs);
+  if (finalAtEnd < 1) return { text: `no member reported a ${terms.finalBlock}.`, fix };
+  if (finalAtEnd <= start && heads.at(all.endMs) > heads.at(run.measureFromMs) + 1) {
+    const text = `the head rose to ${heads.at(all.endMs)}, but the ${terms.finalHeight} stayed at ${finalAtEnd}, so no ${terms.block} of this run was compared.`;
+    return { text, fix: `${fixes.section} ${fixes.slow}` };
+  }
+  const caughtUp = members.filter(({ catchUpMs }) => catchUpMs < never);
+  const compared = blocks.heights.filter((height) => blocks.readers(height) >= (caughtUp.length > 1 ? 2 : 1));
+  const total = Math.max(all.target, compared.at(-1) ?? 0, start) - start;
+  const unread = total - compared.filter((height) => height > start).length;
+  if (compared.length === 0 || unread > (1 - leastCompared) * total) {
+    const text = `${formatCount(unread)} of the run's ${plural(total, terms.finalHeight)} could not be compared${lastErrorAt(run, run.spec.endpoints)}.`;
+    return { text, fix: run.settings.isLog ? fix : `${fix} ${fixes.empty}` };
+  }
+  // A hash covers all earlier blocks, so one recent block of a member is enough.
+  const recentFrom = Math.max(all.target - (1 - leastCompared) * total, total > 0 ? start + 1 : 0);
+  const recent = compared.filter((height) => height >= recentFrom);
+  const unchecked = caughtUp
+    .filter((member) => !recent.some((height) => blocks.has(members.indexOf(member), height)))
+    .map(({ endpoint }) => endpoint);
+  if (unchecked.length === 0) return undefined;
+  const names = listOf(unchecked.map(({ pod }) => pod));
+  return { text: `no recent ${terms.block} of ${names} could be compared${lastErrorAt(run, unchecked)}.`, fix };
+}
+
+/** Finds a time in which a member could have forked and rejoined unnoticed. The entries of a log are all read again instead. */
+function whyUnobserved(run: ChainRun, members: readonly MemberProgress[]): Advice | undefined {
+  if (run.settings.isLog) return undefined;
+  const readsOf = finalReadTimes(run);
+  for (const { endpoint, timeline } of members) {
+    const unread = unreadPeriod(timeline, readsOf.get(endpoint.ordinal) ?? []);
+    const period = unread ?? silentPeriod(run, timeline);
+    if (period === undefined) continue;
+    const what = unread
+      ? `${endpoint.pod} reported new final heights, but none of their blocks could be read`
+      : `${endpoint.pod} did not report its height, although no fault explains that,`;
+    const when = `for ${formatTenths(period.toMs - period.fromMs)} from ${timeOf(run, period.fromMs)}`;
+    const error = unread ? lastErrorAt(run, [endpoint]) : "";
+    return { text: `${what} ${when}, so a fork in that time would have been missed${error}.`, fix: fixes.logs };
+  }
+  return undefined;
+}
+
+type Period = { readonly fromMs: number; readonly toMs: number };
+
+/** Returns the times at which each member returned a final block above all that it had returned before, by ordinal. */
+function finalReadTimes({ all }: ChainRun): Map<number, number[]> {
+  const { rows, data } = all.chain_blocks;
+  const times = new Map<number, number[]>();
+  const highest = new Map<number, number>();
+  for (let row = 0; row < rows; row += 1) {
+    const member = data.member[row] ?? -1;
+    const height = data.height[row] ?? 0;
+    if (data.final[row] === 0 || height <= (highest.get(member) ?? -1)) continue;
+    highest.set(member, height);
+    if (!times.has(member)) times.set(member, []);
+    times.get(member)?.push((data.time_us[row] ?? 0) / 1000);
+  }
+  return times;
+}
+
+function unreadPeriod(timeline: Timeline, readsMs: readonly number[]): Period | undefined {
+  let peak = 0;
+  let read = 0;
+  let risesMs: number[] = [];
+  for (const { atMs, final } of timeline) {
+    if (final <= peak) continue;
+    peak = final;
+    for (; (readsMs[read] ?? never) < atMs; read += 1) risesMs = [];
+    risesMs.push(atMs);
+    const [fromMs = atMs] = risesMs;
+    if (risesMs.length > mostUnread.rises && atMs - fromMs > mostUnread.ms)
+      return { fromMs, toMs: readsMs[read] ?? timeline.at().atMs };
+  }
+  return undefined;
+}
+
+function silentPeriod({ faults }: ChainRun, timeline: Timeline): Period | undefined {
+  const isExplained = ({ fromMs, toMs }: Period): boolean =>
+    faults.some(
+      (fault) => (startOfFault(fault) ?? never) <= toMs && fromMs <= (endOfFault(fault) ?? never) + longestSilenceMs,
+    );
+  let fromMs: number | undefined;
+  for (const { atMs, state } of timeline) {
+    if (state === "silent" || state === "unreadable") {
+      fromMs ??= atMs;
+      continue;
+    }
+    const period = { fromMs: fromMs ?? atMs, toMs: atMs };
+    if (atMs - period.fromMs > longestSilenceMs && !isExplained(period)) return period;
+    fromMs = undefined;
+  }
+  return undefined;
+}

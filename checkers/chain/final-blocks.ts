@@ -1,0 +1,160 @@
+import { noEntryPrefix } from "./checker.ts";
+import type { ChainTable } from "./read.ts";
+import type { ChainRun } from "./run.ts";
+
+/** The first and the latest final answer of each member at one height, as row numbers or -1. Gaps follow the rows of blocks. */
+interface Finals {
+  readonly first: Int32Array;
+  readonly last: Int32Array;
+}
+
+/** A member's final answer at a height. */
+export interface FinalAnswer {
+  readonly member: number;
+  readonly height: number;
+  readonly atMs: number;
+  /** Empty if the height has no block. */
+  readonly hash: string;
+}
+
+/** The members that gave one answer at a height, by their places in the run's endpoints. */
+export interface Branch {
+  readonly hash: string;
+  readonly places: readonly number[];
+}
+
+/** The code of the answer "no block" among the codes of hashes. */
+const emptyCode = -1;
+
+/**
+ * Returns the height of each block, by the code of its hash. Some chains answer for an empty height with the previous block, so it is
+ * the lowest height at which the hash was read. The hash that stands for a missing entry has no height.
+ */
+export function heightsOfBlocks({ rows, data, texts }: ChainTable<"chain_blocks">): Float64Array {
+  const heights = Float64Array.from(texts.hash, (hash) => (hash.startsWith(noEntryPrefix) ? -1 : Infinity));
+  for (let row = 0; row < rows; row += 1) {
+    const code = data.hash[row] ?? 0;
+    heights[code] = Math.min(heights[code] ?? 0, data.height[row] ?? 0);
+  }
+  return heights;
+}
+
+export const shortHash = (hash: string): string => (hash.length > 14 ? `${hash.slice(0, 12)}…` : hash || "none");
+
+/** The final answers of all members, by height. An answer is a block, or the proof that the height has none. */
+export class FinalBlocks {
+  /** The heights with a final answer, in rising order. */
+  readonly heights: readonly number[];
+  /** The times that a member changed its final answer. */
+  readonly changes: { readonly before: FinalAnswer; readonly after: FinalAnswer }[] = [];
+  readonly #run: ChainRun;
+  readonly #finals = new Map<number, Finals>();
+  readonly #heightOf: Float64Array;
+  /** The members whose latest block at a height is not final, and differs from the final block of some member. */
+  readonly #dissenters = new Map<number, Set<number>>();
+
+  constructor(run: ChainRun) {
+    this.#run = run;
+    const { chain_blocks: blocks, chain_gaps: gaps } = run.all;
+    this.#heightOf = heightsOfBlocks(blocks);
+    const places = new Map(run.spec.endpoints.map(({ ordinal }, place) => [ordinal, place]));
+    const placeOf = (member = -1): number => {
+      const place = places.get(member);
+      if (place === undefined) throw new Error(`the observations name member ${member}, which the run does not have`);
+      return place;
+    };
+    let gap = 0;
+    const addGapsBefore = (timeUs: number): void => {
+      for (; gap < gaps.rows && (gaps.data.time_us[gap] ?? 0) < timeUs; gap += 1) {
+        for (let height = gaps.data.from_height[gap] ?? 0; height <= (gaps.data.to_height[gap] ?? -1); height += 1)
+          this.#addFinal(placeOf(gaps.data.member[gap]), height, blocks.rows + gap);
+      }
+    };
+    for (let row = 0; row < blocks.rows; row += 1) {
+      addGapsBefore(blocks.data.time_us[row] ?? 0);
+      const place = placeOf(blocks.data.member[row]);
+      const height = blocks.data.height[row] ?? 0;
+      if (blocks.data.final[row] === 1) this.#addFinal(place, height, row);
+      else this.#addUnfinalized(place, height, row);
+    }
+    addGapsBefore(Number.POSITIVE_INFINITY);
+    this.heights = [...this.#finals.keys()].sort((one, other) => one - other);
+  }
+
+  /** Returns the hash that most members ended with at a height, or an empty string if they have no block there. */
+  hashAt(height: number): string | undefined {
+    return this.branchesAt(height, "last")[0]?.hash;
+  }
+
+  /** Returns whether a member gave a final answer at a height. */
+  has(place: number, height: number): boolean {
+    return (this.#finals.get(height)?.last[place] ?? -1) >= 0;
+  }
+
+  /** Returns the number of members that gave a final answer at a height. */
+  readers(height: number): number {
+    return this.#finals.get(height)?.last.reduce((sum, row) => sum + Number(row >= 0), 0) ?? 0;
+  }
+
+  answerOf(place: number, height: number, which: keyof Finals): FinalAnswer | undefined {
+    const row = this.#finals.get(height)?.[which][place] ?? -1;
+    return row === -1 ? undefined : this.#answer(row, height);
+  }
+
+  /** Returns true if a member ended with another block at a height, which was not final yet. */
+  dissents(place: number, height: number): boolean {
+    return this.#dissenters.get(height)?.has(place) === true;
+  }
+
+  /** Groups members by their first or last answer, the largest group first. */
+  branchesAt(height: number, which: keyof Finals): Branch[] {
+    const groups = new Map<number, number[]>();
+    this.#finals.get(height)?.[which].forEach((row, place) => {
+      if (row >= 0 && groups.get(this.#codeOf(row))?.push(place) === undefined) groups.set(this.#codeOf(row), [place]);
+    });
+    return [...groups]
+      .map(([code, places]) => ({ hash: this.#run.all.chain_blocks.texts.hash[code] ?? "", places }))
+      .sort((one, other) => other.places.length - one.places.length);
+  }
+
+  /** Returns true if the members' first or last answers at a height differ. A fork that healed shows only in the first answers. */
+  differ(height: number, which: keyof Finals): boolean {
+    const rows = this.#finals.get(height)?.[which] ?? new Int32Array();
+    const code = this.#codeOf(rows.find((row) => row >= 0) ?? -1);
+    return rows.some((row) => row >= 0 && this.#codeOf(row) !== code);
+  }
+
+  #addFinal(place: number, height: number, row: number): void {
+    const empty = () => new Int32Array(this.#run.spec.endpoints.length).fill(-1);
+    const finals = this.#finals.get(height) ?? { first: empty(), last: empty() };
+    const before = finals.last[place] ?? -1;
+    if (before === -1) finals.first[place] = row;
+    else if (this.#codeOf(before) !== this.#codeOf(row))
+      this.changes.push({ before: this.#answer(before, height), after: this.#answer(row, height) });
+    finals.last[place] = row;
+    this.#finals.set(height, finals);
+    this.#dissenters.get(height)?.delete(place);
+  }
+
+  #addUnfinalized(place: number, height: number, row: number): void {
+    const rows = this.#finals.get(height)?.last;
+    if (rows === undefined) return;
+    if (rows.some((final) => final >= 0 && this.#codeOf(final) === this.#codeOf(row)))
+      this.#dissenters.get(height)?.delete(place);
+    else this.#dissenters.set(height, (this.#dissenters.get(height) ?? new Set<number>()).add(place));
+  }
+
+  #codeOf(row: number): number {
+    const { hash, height } = this.#run.all.chain_blocks.data;
+    const code = hash[row] ?? emptyCode;
+    return code !== emptyCode && this.#heightOf[code] === height[row] ? code : emptyCode;
+  }
+
+  #answer(row: number, height: number): FinalAnswer {
+    const { chain_blocks: blocks, chain_gaps: gaps } = this.#run.all;
+    const { member, time_us } = row < blocks.rows ? blocks.data : gaps.data;
+    const own = row < blocks.rows ? row : row - blocks.rows;
+    const hash = blocks.texts.hash[this.#codeOf(row)] ?? "";
+    return { member: member[own] ?? -1, height, atMs: (time_us[own] ?? 0) / 1000, hash };
+  }
+}

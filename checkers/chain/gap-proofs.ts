@@ -1,0 +1,113 @@
+import {
+  type BlocksContext,
+  longestGap,
+  type MemberBlocks,
+  noBlock,
+  readsAtOnce,
+  type WatchedMember,
+} from "./member-blocks.ts";
+
+const mostAttempts = 3;
+
+/**
+ * Proves that heights of a member's final chain are empty.
+ *
+ * "No block" alone can also mean that the block is pruned or not yet indexed. The hash of a block's parent settles that. Without it,
+ * the answer counts only if the member returned a higher final block before it, and a lower block after it.
+ */
+export class GapProofs {
+  readonly #member: WatchedMember;
+  readonly #blocks: MemberBlocks;
+  readonly #context: BlocksContext;
+  /** The failed attempts, by the height above the gap. */
+  readonly #attempts = new Map<number, number>();
+
+  constructor(member: WatchedMember, blocks: MemberBlocks, context: BlocksContext) {
+    this.#member = member;
+    this.#blocks = blocks;
+    this.#context = context;
+  }
+
+  /** Examines the heights below each block that has become final. A gap that cannot be decided yet remains for the next call. */
+  async proveAll(): Promise<void> {
+    const { gapTops } = this.#blocks;
+    for (const [top, parent] of [...gapTops]) {
+      if (!this.#member.canRead) return;
+      if (!(await this.#examine(top, parent))) continue;
+      gapTops.delete(top);
+      this.#attempts.delete(top);
+    }
+  }
+
+  /** Returns false if the heights below a block must be examined again later. */
+  async #examine(top: number, parent: string | undefined): Promise<boolean> {
+    const blocks = this.#blocks;
+    const below = blocks.blockBelow(top);
+    if (below === top - 1) return true;
+    if (this.#isStillReading(top, below)) return false;
+    if (below === undefined) {
+      this.#acceptBreak(top);
+      return true;
+    }
+    if (parent !== undefined) {
+      if (blocks.parentBelow(top, parent) === below) this.#accept(below + 1, top - 1);
+      return true;
+    }
+    const heights = Array.from({ length: top - below - 1 }, (_, place) => top - 1 - place);
+    if (heights.some((height) => blocks.hashAt(height) !== noBlock)) return true;
+    if (top > this.#member.readsAsFinal) return false;
+    const lowerHash = blocks.hashAt(below);
+    if ((await this.#areAbsent(heights)) && (await this.#readAgain(below)) === lowerHash) {
+      this.#accept(below + 1, top - 1);
+      return true;
+    }
+    const attempts = (this.#attempts.get(top) ?? 0) + 1;
+    this.#attempts.set(top, attempts);
+    return attempts >= mostAttempts;
+  }
+
+  /**
+   * Handles a block below which a member has nothing, although it once had blocks there. It may have pruned them, unless its head had
+   * fallen below them: the member has then started a new chain, or has synchronized from a snapshot.
+   */
+  #acceptBreak(top: number): void {
+    const blocks = this.#blocks;
+    const from = Math.max(blocks.base, top - longestGap);
+    const heights = Array.from({ length: top - from }, (_, place) => from + place);
+    const isProved = blocks.wasReset && heights.every((height) => blocks.hashAt(height) === noBlock);
+    if (heights.some((height) => blocks.hasShown(height))) this.#accept(from, top - 1, isProved);
+  }
+
+  /** Returns true if a height between a block and the next lower one is queued. */
+  #isStillReading(top: number, below = top - longestGap): boolean {
+    for (let height = top - 1; height >= below; height -= 1) if (this.#blocks.queue.get(height)) return true;
+    return false;
+  }
+
+  async #areAbsent(heights: readonly number[]): Promise<boolean> {
+    for (let place = 0; place < heights.length; place += readsAtOnce) {
+      const batch = heights.slice(place, place + readsAtOnce);
+      const answers = await Promise.all(batch.map((height) => this.#blocks.request(height)));
+      const found = batch.filter((_, index) => typeof answers[index] === "object");
+      for (const height of found) this.#blocks.queue.add(height);
+      if (answers.some((answer) => answer !== "absent")) return false;
+    }
+    return true;
+  }
+
+  async #readAgain(height: number): Promise<string | undefined> {
+    const isFinal = height <= this.#member.readsAsFinal;
+    const answer = await this.#blocks.request(height);
+    if (typeof answer !== "object") return undefined;
+    this.#blocks.accept(height, answer, isFinal);
+    return this.#blocks.hashAt(height);
+  }
+
+  #accept(from: number, to: number, isProved = true): void {
+    const above = this.#blocks.finalAt(to + 1);
+    if (from > to || !above) return;
+    if (isProved) this.#blocks.acceptGap(from, to);
+    const { index, clock } = this.#context;
+    index.addGap({ member: this.#member.endpoint.ordinal, timeUs: clock.nowUs(), from, to, above, isProved });
+  }
+}

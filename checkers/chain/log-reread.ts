@@ -1,0 +1,28 @@
+import { noEntryPrefix } from "./checker.ts";
+import { readsAtOnce } from "./member-blocks.ts";
+import type { MemberWatch } from "./member-watch.ts";
+
+/**
+ * Reads positions of a replicated log again, because an entry does not cover the earlier ones as a hash does. A log is never pruned,
+ * so "no entry" is recorded as an answer, and compared like an entry.
+ *
+ * @returns the number of positions that could not be read
+ */
+export async function rereadEntries(member: MemberWatch, positions: readonly number[]): Promise<number> {
+  const { blocks } = member;
+  if (blocks === undefined) return positions.length;
+  blocks.logsRepeats = false;
+  const isRead = async (position: number): Promise<boolean> => {
+    const answer = member.canRead ? await blocks.request(position) : "failed";
+    if (answer === "absent") blocks.acceptFinal(position, `${noEntryPrefix}${position}`);
+    else if (answer !== "failed") blocks.accept(position, answer, true);
+    return answer !== "failed";
+  };
+  const left = positions.values();
+  let unread = 0;
+  const work = async (): Promise<void> => {
+    for (const position of left) if (!(await isRead(position)) && !(await isRead(position))) unread += 1;
+  };
+  await Promise.all(Array.from({ length: readsAtOnce }, work));
+  return unread;
+}

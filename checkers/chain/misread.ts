@@ -1,0 +1,49 @@
+import type { Doubt } from "../checker.ts";
+import { heightsOfBlocks } from "./final-blocks.ts";
+import { Timeline } from "./heights.ts";
+import type { Observed } from "./read.ts";
+import { fixes } from "./run.ts";
+import { chainTables, type TableName } from "./tables.ts";
+
+/** A reorg between two requests can make a former head an empty height. */
+const mostRepeatedHeads = 2;
+
+/** Detects a `chain` section that does not read what it should. Its observations prove neither agreement nor a fork. */
+export function whyMisread({ startHeight, chain_heads: heads, chain_blocks: blocks }: Observed): Doubt | undefined {
+  if (startHeight === null) {
+    const text = `no member reported its height: ${heads.texts.problem[0] ?? "none was asked"}.`;
+    return { text, fix: fixes.section };
+  }
+  const { rows, data, texts } = blocks;
+  const heightOf = heightsOfBlocks(blocks);
+  const timelineOf = Timeline.of(heads);
+  // An empty height can be answered with the previous block, but a member's head is not empty.
+  const repeatedHeads = new Set<number>();
+  for (let row = 0; row < rows; row += 1) {
+    const code = data.hash[row] ?? 0;
+    const height = data.height[row] ?? 0;
+    const original = heightOf[code] ?? -1;
+    if (original === height || original === -1) continue;
+    if (timelineOf(data.member[row] ?? 0).at((data.time_us[row] ?? 0) / 1000 + 0.001).head === height)
+      repeatedHeads.add(height);
+    if (repeatedHeads.size <= mostRepeatedHeads) continue;
+    const text = `the blocks at heights ${original} and ${height} have the same hash, ${texts.hash[code]}, so chain.block does not return the hash of the requested block.`;
+    return { text, fix: fixes.section };
+  }
+  return undefined;
+}
+
+/** Compares the tables with the number of rows that their worker recorded. Missing rows could hide a violation. */
+export function whyIncomplete(workers: readonly Observed[]): Doubt | undefined {
+  for (const [index, worker] of workers.entries()) {
+    for (const name of Object.keys(chainTables) as TableName[]) {
+      const recorded = worker.rows?.[name] ?? worker[name].rows;
+      if (recorded === worker[name].rows) continue;
+      return {
+        text: `worker ${index} recorded ${recorded} rows of ${name}, but its file has ${worker[name].rows}.`,
+        fix: fixes.again,
+      };
+    }
+  }
+  return undefined;
+}

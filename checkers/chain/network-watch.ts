@@ -1,0 +1,111 @@
+import { honestMembers, isTwin } from "../../schema/validators.ts";
+import { sleepUntil } from "../../workloads/core/clock.ts";
+import type { DriverWorker } from "../checker.ts";
+import { BlockIndex } from "./block-index.ts";
+import { pollEveryMs, returningMs } from "./checker.ts";
+import { noBlock } from "./member-blocks.ts";
+import { MemberWatch, type WatchContext } from "./member-watch.ts";
+import type { ChainLog } from "./rows.ts";
+
+/** The blocks from before the run that are compared as well. */
+const earlierBlocks = 20;
+/** A chain that jumps from height 0 beyond this height has a large first height, and is read from `margin` below it. */
+const firstHeight = { largeFrom: 1_000, margin: 100 };
+/** Workers other than the first only look for their own transactions. */
+const membersPerWorker = 3;
+
+/** Polls the members that one worker watches, each on its own and at evenly spread times. */
+export class NetworkWatch {
+  /** The honest members. */
+  readonly members: readonly MemberWatch[];
+  /** The honest members and the copies of twins, by ordinal. */
+  readonly watched: readonly MemberWatch[];
+  readonly intervalUs: number;
+  /** The highest final height when the watch began, or null while no member has reported a height. */
+  startHeight: number | null = null;
+  /** The highest final height that any member has reported, and when it last rose. */
+  peak = -1;
+  progressAtUs = 0;
+  readonly #context: WatchContext;
+  readonly #polling: Promise<unknown>;
+  #isEnded = false;
+
+  constructor(
+    { spec, index, over }: Pick<DriverWorker, "spec" | "index" | "over">,
+    context: WatchContext & { readonly log: ChainLog },
+    isLog: boolean,
+  ) {
+    const { chain_gaps, chain_twin_heads, chain_twin_blocks, ...tables } = context.log;
+    const honest = honestMembers(spec.endpoints);
+    this.members = honest
+      .filter((_, place) => index === 0 || (place + index * membersPerWorker) % honest.length < membersPerWorker)
+      .map((endpoint) => new MemberWatch(endpoint, isLog ? { ...context, log: tables } : context));
+    const twinLog = { chain_heads: chain_twin_heads, chain_blocks: chain_twin_blocks };
+    const twinContext = { ...context, log: twinLog, index: new BlockIndex() };
+    const twins = spec.endpoints
+      .filter((endpoint) => index === 0 && isTwin(endpoint))
+      .map((endpoint) => new MemberWatch(endpoint, twinContext));
+    this.watched = [...this.members, ...twins].sort((one, other) => one.endpoint.ordinal - other.endpoint.ordinal);
+    this.intervalUs = pollEveryMs(spec.endpoints.length) * 1000;
+    this.#context = context;
+    this.#polling = Promise.all(this.watched.map((member, place) => this.#follow(member, place, over)));
+  }
+
+  /** Returns the greatest current head or final height of the honest members. */
+  highest(height: "head" | "final"): number {
+    return Math.max(...this.members.map((member) => member[height]));
+  }
+
+  /** Returns true if members currently have different final blocks at some height. */
+  get isForked(): boolean {
+    return [...this.#context.index.conflicts].some(
+      (height) =>
+        new Set(this.members.flatMap(({ head, blocks }) => (height > head ? [] : blocks?.finalAt(height) || []))).size >
+        1,
+    );
+  }
+
+  /** Returns the greatest height above the final one whose block, or lack of one, no member has shown. */
+  highestUnread(): number | undefined {
+    const isRead = (height: number) =>
+      this.members.some(({ blocks }) => {
+        const hash = blocks?.hashAt(height);
+        return hash === noBlock ? blocks?.hasBlockAbove(height) : hash !== undefined;
+      });
+    const final = this.highest("final");
+    for (let height = this.highest("head"); height > final; height -= 1) if (!isRead(height)) return height;
+    return undefined;
+  }
+
+  async end(): Promise<void> {
+    this.#isEnded = true;
+    await this.#polling;
+  }
+
+  async #follow(member: MemberWatch, place: number, over: AbortSignal): Promise<void> {
+    const { clock } = this.#context;
+    let atUs = clock.nowUs() + (place * this.intervalUs) / this.watched.length;
+    while (!this.#isEnded && !over.aborted) {
+      await sleepUntil(clock, atUs);
+      atUs = clock.nowUs() + this.intervalUs;
+      await member.poll();
+      if (member.blocks === undefined) this.#startReading();
+      else if (!isTwin(member.endpoint) && member.final > this.peak) {
+        this.peak = member.final;
+        if (clock.nowUs() >= member.answersSinceUs + returningMs * 1000) this.progressAtUs = clock.nowUs();
+      }
+    }
+  }
+
+  /** Chooses the lowest height to read, once every member has been polled and the chain has a block. */
+  #startReading(): void {
+    const head = this.highest("head");
+    if (head < 0 || this.members.some(({ state }) => state === undefined)) return;
+    this.startHeight ??= Math.max(0, this.highest("final"));
+    if (head === 0) return;
+    const lowest = head - this.#context.depth - firstHeight.margin;
+    const hasLargeFirstHeight = this.startHeight === 0 && lowest > firstHeight.largeFrom;
+    const base = hasLargeFirstHeight ? lowest : Math.max(1, this.startHeight - earlierBlocks);
+    for (const member of this.watched) member.readFrom(base);
+  }
+}

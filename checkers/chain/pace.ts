@@ -1,0 +1,68 @@
+import { median } from "../../analysis/metrics/numbers.ts";
+import { formatTenths, plural } from "../../analysis/report/format.ts";
+import type { FinalBlocks } from "./final-blocks.ts";
+import { type ChainRun, type Findings, podOf, timeOf } from "./run.ts";
+import { never, releasesOf } from "./wait.ts";
+
+/**
+ * Measures the time between blocks. A gap that is open when the measure phase ends counts until it closes.
+ *
+ * @param haltedUntilMs The end of the last gap, if the chain should have finalized another block and did not
+ * @returns a clause about an unusually long gap, which operations do not show if a mempool acknowledges them
+ */
+export function measurePace(
+  run: ChainRun,
+  blocks: FinalBlocks,
+  haltedUntilMs: number | undefined,
+  { metrics }: Findings,
+): string[] {
+  const { heads, finals, terms, measureFromMs: fromMs } = run;
+  const toMs = fromMs + run.spec.phases.measureMs;
+  const times = finals.steps.map(({ atMs }) => atMs).filter((atMs) => atMs > fromMs);
+  const within = [fromMs, ...times.filter((atMs) => atMs < toMs)];
+  const nextMs = times.find((atMs) => atMs >= toMs) ?? Math.max(toMs, haltedUntilMs ?? 0);
+  const gaps = within.map((atMs, index) => (within[index + 1] ?? nextMs) - atMs);
+  const longestMs = haltedUntilMs === never ? never : gaps.reduce((most, ms) => Math.max(most, ms), 0);
+  metrics.finality_gap = longestMs;
+  const steps = heads.steps.filter(({ atMs, height }) => atMs >= fromMs && atMs < toMs && height >= run.startHeight);
+  const first = steps[0];
+  const last = steps.at(-1);
+  if (first && last && last !== first) {
+    const empty = blocks.heights.filter(
+      (height) => height > first.height && height <= last.height && blocks.hashAt(height) === "",
+    );
+    metrics.block_time = (last.atMs - first.atMs) / Math.max(1, last.height - first.height - empty.length);
+  }
+  if (longestMs === never) return [`the ${terms.chain} stopped at ${terms.finalHeight} ${finals.at(never)}`];
+  return longestMs > Math.max(5_000, 5 * median(gaps)) ? [`${terms.noProgress} for ${formatTenths(longestMs)}`] : [];
+}
+
+/**
+ * Adds the metrics of the reorgs after the warm-up, and a table of the deepest ones, those near the end of a fault first.
+ *
+ * @returns a clause about the deepest reorg
+ */
+export function measureReorgs(run: ChainRun, { metrics, tables }: Findings): string[] {
+  const { terms } = run;
+  const { data } = run.all.chain_reorgs;
+  const releases = releasesOf(run.faults);
+  const reorgs = Array.from(data.member, (member, row) => {
+    const atMs = (data.time_us[row] ?? 0) / 1000;
+    const afterFaultMs = Math.min(...releases.map((releaseMs) => Math.abs(atMs - releaseMs)), 1e12);
+    return { member, atMs, height: data.height[row] ?? 0, depth: data.depth[row] ?? 0, afterFaultMs };
+  })
+    .filter(({ atMs }) => atMs >= run.measureFromMs)
+    .sort((one, other) => other.depth - one.depth || one.afterFaultMs - other.afterFaultMs);
+  const byMember = Map.groupBy(reorgs, ({ member }) => member);
+  metrics.reorgs = Math.max(0, ...[...byMember.values()].map(({ length }) => length));
+  metrics.reorg_depth = reorgs[0]?.depth ?? 0;
+  if (reorgs.length === 0) return [];
+  tables.push({
+    caption: `The deepest ${terms.reorg}s`,
+    heads: [`${terms.reorg} at member`, "time:", `from ${terms.height}:`, "depth:"],
+    rows: reorgs
+      .slice(0, 5)
+      .map(({ member, atMs, height, depth }) => [podOf(run, member), timeOf(run, atMs), String(height), String(depth)]),
+  });
+  return [`the deepest ${terms.reorg} replaced ${plural(metrics.reorg_depth, terms.block, terms.blocks)}`];
+}

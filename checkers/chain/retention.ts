@@ -1,0 +1,181 @@
+import { formatCount, plural, sentence } from "../../analysis/report/format.ts";
+import type { Violation } from "../checker.ts";
+import type { MemberProgress } from "./catch-up.ts";
+import { type FinalBlocks, shortHash } from "./final-blocks.ts";
+import { type ChainRun, type Findings, fixes, lastErrorAt, listOf, podOf, timeOf } from "./run.ts";
+import { hasWaitedInFull, never, whyNotWaited } from "./wait.ts";
+
+const mostRows = 10;
+
+/**
+ * Judges whether final blocks stayed: no member replaced one, and the network did not lose one.
+ *
+ * @param context Clauses that are added to the text of the violation
+ * @returns the heights of the final blocks that no member has any more
+ */
+export function judgeRetention(
+  run: ChainRun,
+  blocks: FinalBlocks,
+  members: readonly MemberProgress[],
+  context: readonly string[],
+  found: Findings,
+): ReadonlySet<number> {
+  const { terms } = run;
+  const missing = missingHeights(run, blocks);
+  const whyUncertain = missing.length === 0 ? undefined : whyNotLost(run, members);
+  const lost = whyUncertain === undefined ? missing : [];
+  const changed = new Set([...blocks.changes.map(({ after }) => after.height), ...lost]);
+  found.metrics.changed_final_blocks = changed.size;
+  if (changed.size > 0) {
+    const violation =
+      blocks.changes.length > 0 ? describeChange(run, blocks, changed.size) : describeLoss(run, blocks, lost);
+    found.violations.push({ ...violation, text: [violation.text, ...context].join("; ") });
+  } else if (whyUncertain !== undefined) {
+    const text = `no member had the ${terms.finalBlock} at ${terms.height} ${missing.at(-1)} when the run ended, but ${whyUncertain}.`;
+    found.unknown.push({ text, fix: fixes.settle, property: "retention" });
+  } else addEvidence(run, blocks, members, found);
+  return new Set(lost);
+}
+
+/** Returns the heights of the final blocks that every member ended below, or had replaced with a block that is not final. */
+function missingHeights({ timelines }: ChainRun, blocks: FinalBlocks): number[] {
+  const heads = timelines.map((timeline) => timeline.at().head);
+  const isMissing = (height: number) => heads.every((head, place) => head < height || blocks.dissents(place, height));
+  return blocks.heights.filter((height) => isMissing(height) && blocks.hashAt(height) !== "");
+}
+
+function whyNotLost(run: ChainRun, members: readonly MemberProgress[]): string | undefined {
+  const silent = members.find(({ timeline }) => !["ok", "no-final"].includes(timeline.at().state));
+  if (silent !== undefined) return `${silent.endpoint.pod} did not answer`;
+  return whyNotWaited(run) ?? (hasWaitedInFull(run, run.all) ? undefined : "the wait after the load ended early");
+}
+
+/** Every member that is up to date must have returned its latest final block again after the load. */
+function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly MemberProgress[], found: Findings): void {
+  const { terms, all } = run;
+  const doubt = (text: string, fix: string): void => void found.unknown.push({ text, fix, property: "retention" });
+  const count = plural(blocks.heights.length, terms.finalHeight);
+  if (all.unreadEntries !== undefined) {
+    const requests = plural(all.unreadEntries, "request");
+    doubt(
+      `members did not answer ${requests} for their entries after the load${lastErrorAt(run, run.spec.endpoints)}.`,
+      fixes.reread,
+    );
+    return;
+  }
+  if (all.unlinkedHeight !== undefined) {
+    doubt(
+      `no member returned a block below height ${all.unlinkedHeight} any more, so the chain may have started again there.`,
+      fixes.pruned,
+    );
+    return;
+  }
+  if (all.rows === undefined && blocks.heights.length > 0) {
+    found.held.retention = `${count} did not change while the members were watched`; // older recorders logged no repeated reads
+    return;
+  }
+  const reads = readsAfterLoad(run);
+  const asked = members.filter(({ timeline, catchUpMs }) => catchUpMs < never && timeline.at().state === "ok");
+  const unconfirmed = asked.map(({ endpoint }) => endpoint).filter(({ ordinal }) => !reads.confirmed.has(ordinal));
+  if (asked.length === 0) doubt("no member that was up to date answered after the load.", fixes.logs);
+  else if (unconfirmed.length > 0) {
+    const names = listOf(unconfirmed.map(({ pod }) => pod));
+    doubt(
+      `the latest ${terms.finalBlock} of ${names} could not be read again after the load${lastErrorAt(run, unconfirmed)}.`,
+      fixes.pruned,
+    );
+  } else {
+    const again = run.settings.isLog ? "all" : formatCount(reads.heights.size);
+    found.held.retention = `${count} did not change; ${again} were read again after the load, at ${plural(asked.length, "member")}`;
+  }
+}
+
+/** Returns the final heights that were read after the load, and the members that returned their latest final block or a later final one. */
+function readsAfterLoad({ all }: ChainRun) {
+  const { rows, data } = all.chain_blocks;
+  const highestFinal = new Map<number, number>();
+  const confirmed = new Set<number>();
+  const heights = new Set<number>();
+  for (let row = 0; row < rows; row += 1) {
+    const member = data.member[row] ?? -1;
+    const height = data.height[row] ?? 0;
+    const isFinal = data.final[row] === 1;
+    const highest = highestFinal.get(member) ?? -1;
+    if ((data.time_us[row] ?? 0) < Math.floor(all.endMs * 1000)) {
+      if (isFinal) highestFinal.set(member, Math.max(highest, height));
+      continue;
+    }
+    if (height === highest || (isFinal && height > highest)) confirmed.add(member);
+    if (isFinal) heights.add(height);
+  }
+  return { confirmed, heights };
+}
+
+function describeChange(run: ChainRun, blocks: FinalBlocks, heights: number): Violation {
+  const { terms } = run;
+  const changes = blocks.changes.toSorted(
+    (one, other) =>
+      Number(one.before.hash === "") - Number(other.before.hash === "") || one.after.height - other.after.height,
+  );
+  const { before, after } = changes[0] as (typeof changes)[number];
+  const isHealed = run.faults.some(
+    ({ shape, actedAtMs, healedAtMs }) =>
+      shape?.cut &&
+      actedAtMs &&
+      healedAtMs &&
+      actedAtMs <= before.atMs &&
+      before.atMs < healedAtMs &&
+      healedAtMs <= after.atMs,
+  );
+  const deed =
+    before.hash === ""
+      ? `added a ${terms.finalBlock}`
+      : `${after.hash === "" ? "lost" : "replaced"} its ${terms.finalBlock}`;
+  const cause = `${podOf(run, after.member)} ${deed} at ${terms.height} ${after.height}${isHealed ? " after the partition healed" : ""}`;
+  const rows = changes
+    .slice(0, mostRows)
+    .map(({ before, after }) => [
+      podOf(run, after.member),
+      String(after.height),
+      ...[before, after].flatMap(({ hash, atMs }) => [shortHash(hash), timeOf(run, atMs)]),
+    ]);
+  return {
+    kind: "changed-final-block",
+    cause,
+    text: `${cause}: ${shortHash(before.hash)} became ${shortHash(after.hash)}; ${terms.finalBlocks} changed at ${plural(heights, terms.height)}`,
+    atMs: Math.round(after.atMs - run.measureFromMs),
+    proof: {
+      caption: `${sentence(terms.finalBlocks)} that were replaced`,
+      heads: ["member", `${terms.height}:`, "was", "at:", "became", "at:"],
+      rows,
+    },
+  };
+}
+
+function describeLoss(run: ChainRun, blocks: FinalBlocks, lost: readonly number[]): Violation {
+  const { terms, timelines } = run;
+  const lowest = lost[0] ?? 0;
+  const highest = lost.at(-1) ?? 0;
+  const cause = `all members lost ${plural(lost.length, terms.finalBlock, terms.finalBlocks)}`;
+  const finalAtMs = run.finals.reachedAtMs(highest);
+  const fellAtMs = timelines.map(
+    (timeline) =>
+      [...timeline].find(({ atMs, head }) => atMs > finalAtMs && head < highest)?.atMs ?? run.all.waitFromMs,
+  );
+  const rows = lost.slice(0, mostRows).map((height) => {
+    const [{ hash = "", places = [] } = {}] = blocks.branchesAt(height, "last");
+    return [String(height), shortHash(hash), String(places.length), timeOf(run, run.finals.reachedAtMs(height))];
+  });
+  const range = lost.length > 1 ? `${terms.height}s ${lowest} to ${highest}` : `${terms.height} ${lowest}`;
+  return {
+    kind: "changed-final-block",
+    cause,
+    text: `${cause}, at ${range}; the highest head at the end was ${Math.max(...timelines.map((one) => one.at().head))}`,
+    atMs: Math.round(Math.max(...fellAtMs) - run.measureFromMs),
+    proof: {
+      caption: `${sentence(terms.finalBlocks)} that no member has any more`,
+      heads: [`${terms.height}:`, terms.block, "members that had it:", "since:"],
+      rows,
+    },
+  };
+}

@@ -1,0 +1,54 @@
+/** The words that sentences about a blockchain are made of. */
+export const chainTerms = {
+  chain: "chain",
+  finalChain: "the final chain",
+  block: "block",
+  blocks: "blocks",
+  finalBlock: "final block",
+  finalBlocks: "final blocks",
+  height: "height",
+  finalHeight: "final height",
+  transaction: "transaction",
+  transactions: "transactions",
+  reorg: "reorg",
+  forked: "forked",
+  finalized: "finalized",
+  noProgress: "no block became final",
+  progress: "a block became final",
+};
+
+export type Terms = typeof chainTerms;
+
+/** The same words for a replicated log. */
+const logTerms: Terms = {
+  chain: "log",
+  finalChain: "the log",
+  block: "entry",
+  blocks: "entries",
+  finalBlock: "entry",
+  finalBlocks: "entries",
+  height: "position",
+  finalHeight: "position",
+  transaction: "entry",
+  transactions: "entries",
+  reorg: "rollback",
+  forked: "diverged",
+  finalized: "had",
+  noProgress: "no entry was appended",
+  progress: "an entry was appended",
+};
+
+export const termsOf = ({ isLog }: { readonly isLog?: true | undefined }): Terms => (isLog ? logTerms : chainTerms);
+
+/** Returns the title of each property of the checker. */
+export const propertyTitles = (terms: Terms) => ({
+  agreement: `Members agree on ${terms.finalBlocks}`,
+  retention: `${terms.finalBlocks.replace(/^./, (letter) => letter.toUpperCase())} stay`,
+  recovery: `The ${terms.chain} recovers after the last fault`,
+  "catch-up": "Every member catches up",
+  inclusion: `Acknowledged ${terms.transactions} are in ${terms.finalChain}`,
+  uniqueness: `No ${terms.transaction} is included twice`,
+  twins: "Twins were separated while both followed the chain",
+});
+
+export type Property = keyof ReturnType<typeof propertyTitles>;

@@ -1,0 +1,210 @@
+import { Numbers } from "../../analysis/metrics/numbers.ts";
+import type { FinalBlocks } from "./final-blocks.ts";
+import type { Observed } from "./read.ts";
+import type { ChainRun } from "./run.ts";
+import { hasWaitedInFull, middleOfWait, never, whyNotWaited } from "./wait.ts";
+
+/** Another worker may have seen a block this much earlier. */
+const workerSkewMs = 5_000;
+
+/** An operation whose transaction is not in the final chain. */
+export interface Outstanding {
+  readonly id: string;
+  readonly operation: string;
+  readonly member: number;
+  readonly dueMs: number;
+  /** The transaction is in a block that is not final yet. */
+  readonly isIncluded: boolean;
+  /** The height of a replaced block that contained the transaction. */
+  readonly replacedAt: number | undefined;
+  /**
+   * `idle`: it is included, and the chain has no reason to make the blocks that would finalize it. `undecided`: its block may be
+   * unread, or may still become final. `repeated`: an operation with the same id was acknowledged before.
+   */
+  readonly state: "failed" | "lost" | "idle" | "undecided" | "repeated";
+}
+
+/** A transaction of a final block that was replaced or lost. */
+export interface Reversal {
+  readonly id: string;
+  readonly height: number;
+  /** Its height in the final chain, if it was included again. */
+  readonly newHeight: number | undefined;
+  readonly isIncluded: boolean;
+}
+
+/** The blocks that contain one transaction. */
+interface Places {
+  readonly final: number[];
+  isIncluded: boolean;
+  replacedAt?: number;
+  reversedAt?: number;
+}
+
+/** Looks up the transactions of all workers in the final chain. */
+export class TransactionLookup {
+  sent = 0;
+  acknowledged = 0;
+  /** The number of operations whose transaction is in the final chain. */
+  final = 0;
+  /** True if a transaction was in any block, on any branch. */
+  isAnyIncluded = false;
+  /** The id of an acknowledged transaction. */
+  example: string | undefined;
+  readonly outstanding: Outstanding[] = [];
+  readonly duplicates: { readonly id: string; readonly heights: readonly number[]; readonly atMs: number }[] = [];
+  readonly reversals: Reversal[] = [];
+  /** Durations by `<operation>.<inclusion or finality>`. */
+  readonly times = new Map<string, Numbers>();
+  /** The number of measured transactions of each operation. */
+  readonly samples: Record<string, number> = {};
+  readonly #run: ChainRun;
+  /** The final chain. An empty string stands for a height without a block. */
+  readonly #chain = new Map<number, string | undefined>();
+  readonly #finalHeights = new Map<string | undefined, number>();
+  /** The blocks that were final at some member, and are not in the final chain. */
+  readonly #reversed = new Set<string>();
+
+  /** @param lostHeights The heights of final blocks that no member has any more */
+  constructor(run: ChainRun, blocks: FinalBlocks, lostHeights: ReadonlySet<number>) {
+    this.#run = run;
+    for (const worker of run.workers.slice(1)) this.#addAnswersOf(worker);
+    for (const height of blocks.heights) this.#chain.set(height, lostHeights.has(height) ? "" : blocks.hashAt(height));
+    for (const [height, hash] of this.#chain)
+      this.#finalHeights.set(hash, Math.min(height, this.#finalHeights.get(hash) ?? height));
+    for (const height of lostHeights) this.#reversed.add(blocks.hashAt(height) ?? "");
+    for (const { before } of blocks.changes) this.#reversed.add(before.hash);
+    for (const worker of run.workers) this.#lookUp(worker);
+  }
+
+  /** Another worker can watch for longer than the first, and then knows later blocks. */
+  #addAnswersOf({ chain_gaps: gaps, chain_blocks: blocks }: Observed): void {
+    for (let row = 0; row < gaps.rows; row += 1) {
+      for (let height = gaps.data.from_height[row] ?? 0; height <= (gaps.data.to_height[row] ?? -1); height += 1)
+        if (!this.#chain.has(height)) this.#chain.set(height, "");
+    }
+    const { rows, data, texts } = blocks;
+    for (let row = 0; row < rows; row += 1)
+      if (data.final[row] === 1) this.#chain.set(data.height[row] ?? 0, texts.hash[data.hash[row] ?? -1]);
+  }
+
+  /** Matches the operations of one worker with the places of their ids in the final chain, acknowledged operations first. */
+  #lookUp(worker: Observed): void {
+    const { finals, heads, measureFromMs } = this.#run;
+    const { rows, data, texts } = worker.chain_transactions;
+    const seenAtMs = firstSightings(worker);
+    const places = this.#placesOf(worker);
+    const isIdle = heads.at(worker.endMs) === heads.at(middleOfWait(worker));
+    const decidedAfterMs = this.#lastUnreadMs(worker, seenAtMs);
+    const used = new Int32Array(texts.id.length);
+    const acknowledgements = new Int32Array(texts.id.length);
+    this.sent += rows;
+    for (const acknowledged of [1, 0]) {
+      for (let row = 0; row < rows; row += 1) {
+        if (data.acknowledged[row] !== acknowledged) continue;
+        const code = data.id[row] ?? -1;
+        const id = texts.id[code] ?? "";
+        const operation = texts.operation[data.operation[row] ?? -1] ?? "";
+        const dueMs = (data.intended_us[row] ?? 0) / 1000;
+        const { final = [], isIncluded = false, replacedAt } = places.get(id) ?? {};
+        const height = final[used[code] ?? 0];
+        this.acknowledged += acknowledged;
+        acknowledgements[code] = (acknowledgements[code] ?? 0) + acknowledged;
+        if (acknowledged === 1) this.example ??= id;
+        const stateOf = (): Outstanding["state"] => {
+          if (acknowledged === 0) return "failed";
+          if (acknowledgements[code] !== 1) return "repeated";
+          if (isIncluded && isIdle && decidedAfterMs < never) return "idle";
+          return isIncluded || dueMs <= decidedAfterMs ? "undecided" : "lost";
+        };
+        const state = height === undefined ? stateOf() : undefined;
+        if (state === undefined) {
+          used[code] = (used[code] ?? 0) + 1;
+          this.final += 1;
+        } else
+          this.outstanding.push({
+            id,
+            operation,
+            member: data.member[row] ?? -1,
+            dueMs,
+            isIncluded,
+            replacedAt,
+            state,
+          });
+        if (dueMs < measureFromMs || state === "idle") continue;
+        const finalMs = height === undefined ? never : finals.reachedAtMs(height);
+        const includedMs = Math.min(finalMs, seenAtMs.get(this.#chain.get(height ?? -1) ?? "") ?? never);
+        this.samples[operation] = (this.samples[operation] ?? 0) + 1;
+        this.#time(`${operation}.inclusion`, includedMs - dueMs);
+        this.#time(`${operation}.finality`, finalMs - dueMs);
+      }
+    }
+    texts.id.forEach((id, code) => {
+      const { final = [], reversedAt, isIncluded = false } = places.get(id) ?? {};
+      if (reversedAt !== undefined) this.reversals.push({ id, height: reversedAt, newHeight: final[0], isIncluded });
+      // Blocks from before the run can contain the same transaction from an earlier run.
+      const heights = final.filter((height) => height > (worker.startHeight ?? 0));
+      const extra = heights[used[code] ?? 0];
+      if (extra !== undefined) this.duplicates.push({ id, heights, atMs: finals.reachedAtMs(extra) });
+    });
+  }
+
+  #time(name: string, ms: number): void {
+    const times = this.times.get(name) ?? new Numbers();
+    times.push(Math.max(0, ms));
+    this.times.set(name, times);
+  }
+
+  #placesOf({ chain_inclusions: { rows, data, texts }, unfinalized, endMs }: Observed): Map<string, Places> {
+    const places = new Map<string, Places>();
+    const current = unfinalized && new Set(unfinalized);
+    const highestFinal = this.#run.finals.at(endMs);
+    this.isAnyIncluded ||= rows > 0;
+    for (let row = 0; row < rows; row += 1) {
+      const id = texts.id[data.id[row] ?? -1] ?? "";
+      const hash = texts.hash[data.hash[row] ?? -1] ?? "";
+      const height = data.height[row] ?? 0;
+      const own = places.get(id) ?? { final: [], isIncluded: false };
+      places.set(id, own);
+      const finalHeight = this.#finalHeights.get(hash);
+      if (finalHeight !== undefined) {
+        own.final.push(finalHeight);
+        own.final.sort((one, other) => one - other);
+        continue;
+      }
+      const mayBecomeFinal = height <= highestFinal || (current?.has(hash) ?? true);
+      if (mayBecomeFinal && !this.#chain.has(height)) own.isIncluded = true;
+      else own.replacedAt = height;
+      if (this.#reversed.has(hash)) own.reversedAt = height;
+    }
+    return places;
+  }
+
+  /** Returns when the last block that a worker did not read became final. Transactions that were due later cannot be in it. */
+  #lastUnreadMs(worker: Observed, seenAtMs: ReadonlyMap<string, number>): number {
+    const run = this.#run;
+    const { finals, startHeight } = run;
+    const { data, texts } = worker.chain_heads;
+    const states = new Map(Array.from(data.member, (member, row) => [member, texts.state[data.state[row] ?? -1]]));
+    const isWaitNeeded = !run.settings.isLog && !hasWaitedInFull(run, worker);
+    if (![...states.values()].includes("ok") || whyNotWaited(run) || isWaitNeeded) return never;
+    const unreadAtMs = run.heads.reachedAtMs(worker.unreadHeight ?? never);
+    if (unreadAtMs <= middleOfWait(worker)) return unreadAtMs;
+    const isRead = (height: number) => this.#chain.get(height) === "" || seenAtMs.has(this.#chain.get(height) ?? "");
+    let height = data.final.reduce((most, one) => Math.max(most, one), finals.at(worker.endMs - workerSkewMs));
+    // The newest blocks may not be indexed yet. If they came late in the wait, the transaction had enough earlier chances.
+    const lateFrom = run.settings.isLog ? never : finals.at(middleOfWait(worker)) + 1;
+    while (height >= lateFrom && !isRead(height)) height -= 1;
+    const start = Math.max(startHeight, worker.startHeight ?? 0);
+    for (; height > start; height -= 1) if (!isRead(height)) return finals.reachedAtMs(height);
+    // Blocks below a large first height were not read, and none exists if the chain began there.
+    return start > 0 ? finals.reachedAtMs(start) : -never;
+  }
+}
+
+/** Returns when a worker first read each block, by hash. */
+function firstSightings({ chain_blocks: { rows, data, texts } }: Observed): Map<string, number> {
+  const times = new Float64Array(texts.hash.length);
+  for (let row = rows - 1; row >= 0; row -= 1) times[data.hash[row] ?? 0] = (data.time_us[row] ?? 0) / 1000;
+  return new Map(texts.hash.map((hash, code) => [hash, times[code] ?? never]));
+}

@@ -1,0 +1,84 @@
+import { describe, expect, test } from "vitest";
+import { plainLink } from "../../../schema/links.ts";
+import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../support/simulated-chain.ts";
+
+/** A chain that makes no block between two times. Its operations wait for their block, so they fail during a permanent halt. */
+function halting(fromMs: number, untilMs = Infinity, changes: Partial<SimulatedChain> = {}) {
+  const runningMs = (ms: number) => Math.min(ms, fromMs) + Math.max(0, ms - untilMs);
+  return plainChain({
+    heightAt: (ms) => 5 + Math.floor(runningMs(ms) / 1_000),
+    isAcknowledged: (sentMs) => sentMs < fromMs || untilMs < Infinity,
+    ...changes,
+  });
+}
+const partition = (actedAtMs: number, healedAtMs: number | null) => ({
+  actedAtMs,
+  healedAtMs,
+  links: [],
+  shape: { ...plainLink, cut: true },
+});
+
+describe("recovery is violated", () => {
+  test("by a halt shortly before the load ends, although no acknowledged transaction is lost", async () => {
+    const { verdict, texts, metrics } = await judgeSimulated(halting(11_000));
+    expect([verdict, metrics.lost_transactions, metrics.finality_gap]).toEqual(["fail", 0, Infinity]);
+    expect(texts.recovery).toBe(
+      "the chain halted at height 16: no block became final for 32 s, although 7 transactions were sent since",
+    );
+  });
+
+  test("by a halt that outlasts its fault", async () => {
+    const { texts } = await judgeSimulated(halting(5_000, Infinity, { faults: [partition(5_000, 9_000)] }));
+    expect(texts.recovery).toContain("no block became final for 34 s after the last fault");
+  });
+
+  test("by a halt of a chain that gets no transactions", async () => {
+    const { states } = await judgeSimulated(halting(8_000, Infinity, { operations: [] }));
+    expect(states).toEqual({ agreement: "held", retention: "held", recovery: "violated", "catch-up": "held" });
+  });
+
+  test("by blocks that never become final", async () => {
+    const { texts } = await judgeSimulated(plainChain({ reportsFinal: true, finalAtMost: 12 }));
+    expect(texts.recovery).toContain("the chain halted at height 12");
+  });
+
+  test("by a recovery that takes longer than `recover`", async () => {
+    const slow = (recover?: number) =>
+      judgeSimulated(halting(5_000, 22_000, { faults: [partition(5_000, 7_000)], ...(recover && { recover }) }));
+    expect((await slow()).texts.recovery).toContain("a block became final 16 s after the last fault");
+    expect((await slow(20_000)).verdict).toBe("pass");
+    expect((await slow(10_000)).texts.recovery).toContain("16 s after the last fault, and `recover` allows 10 s");
+  });
+
+  test("by members that return with one more old block after the load", async () => {
+    const chain = halting(8_000, Infinity);
+    chain.view = (_, ms) => (ms >= 7_900 && ms < loadToMs + 1_000 ? undefined : { head: chain.heightAt(ms) });
+    expect((await judgeSimulated(chain)).states.recovery).toBe("violated");
+  });
+});
+
+test("a fault that lasts to the end leaves recovery unchecked, and the gap counts until the watch ends", async () => {
+  const { verdict, texts, metrics } = await judgeSimulated(
+    halting(5_000, Infinity, { faults: [partition(5_000, null)] }),
+  );
+  expect([verdict, texts.recovery]).toEqual(["pass", "a fault lasted until the end of the load"]);
+  expect(metrics.finality_gap).toBe(38_000);
+});
+
+test("a waived halt passes, and the verdict still names it", async () => {
+  const { verdict, states, texts } = await judgeSimulated(halting(8_000, Infinity, { waive: ["recovery"] }));
+  expect([verdict, states.recovery]).toEqual(["pass", "not-checked"]);
+  expect(texts.recovery).toContain("it was violated: the chain halted at height 13");
+});
+
+test.each<[string, SimulatedChain]>([
+  [
+    "only one transaction failed after the last block",
+    halting(12_600, Infinity, { heightAt: (ms) => 5 + Math.floor(Math.min(ms + 400, 13_000) / 1_000) }),
+  ],
+  ["the chain made no block at all, and the load has no transactions", halting(0, Infinity, { operations: [] })],
+  ["blocks are rare", halting(12_500, Infinity, { heightAt: (ms) => 5 + Number(ms > 500) + Number(ms > 9_000) })],
+])("recovery is unknown if %s", async (_, chain) => {
+  const { states, violations } = await judgeSimulated(chain);
+  expect([states.recovery, violations]).toEqual(["unknown", []]);
+});

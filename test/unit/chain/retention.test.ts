@@ -1,0 +1,67 @@
+import { expect, test } from "vitest";
+import { judgeSimulated, plainChain, type SimulatedChain } from "../../support/simulated-chain.ts";
+
+const objectives = [{ metric: "lost_transactions", max: 0 }];
+
+/** All members restart at 9 s without their last four blocks, and make no more. */
+function rewound(changes: Partial<SimulatedChain> = {}): SimulatedChain {
+  const chain = plainChain({ objectives, isAcknowledged: (sentMs) => sentMs < 8_000, ...changes });
+  chain.view = (_, ms) => (ms < 8_900 ? { head: chain.heightAt(ms) } : ms < 10_000 ? undefined : { head: 9 });
+  return chain;
+}
+
+test("final blocks that all members lose are a violation, and their transactions are lost", async () => {
+  const { violations = [], metrics, texts } = await judgeSimulated(rewound());
+  expect(violations[0]).toMatchObject({ kind: "changed-final-block", cause: "all members lost 4 final blocks" });
+  expect(texts.retention).toContain("at heights 10 to 13; the highest head at the end was 9");
+  expect(metrics).toMatchObject({ changed_final_blocks: 4, lost_transactions: 16, stuck_members: 0 });
+});
+
+test("they are not known to be lost while a member that may have them does not answer", async () => {
+  const chain = rewound();
+  const { view } = chain;
+  chain.view = (member, ms) => (member === 3 && ms > 11_000 ? undefined : view(member, ms));
+  const { verdict, texts } = await judgeSimulated(chain);
+  expect(verdict).not.toBe("pass");
+  expect(texts.retention).toContain(
+    "no member had the final block at height 13 when the run ended, but member-3 did not answer",
+  );
+});
+
+test("members that replay their blocks after a restart have lost nothing", async () => {
+  const chain = plainChain({ objectives });
+  chain.view = (_, ms) => ({ head: ms >= 8_000 && ms < 9_500 ? 0 : chain.heightAt(ms) });
+  expect((await judgeSimulated(chain)).verdict).toBe("pass");
+});
+
+test("members that report their old height but no longer return the blocks give no verdict", async () => {
+  const chain = plainChain();
+  chain.view = (_, ms) => ({ head: chain.heightAt(Math.min(ms, 13_000)), ...(ms > 13_150 && { keeps: 0 }) });
+  const { verdict, texts } = await judgeSimulated(chain);
+  expect(verdict).toBe("invalid");
+  expect(texts.retention).toContain("could not be read again after the load");
+});
+
+test("after a fork that healed, reversed transactions are listed with their fate", async () => {
+  // Member 3 alone confirms heights 9 to 11. The main branch includes the transactions of that time again, except one.
+  const chain = plainChain({
+    objectives,
+    depth: 1,
+    contentsOf: (height, branch, planned) => {
+      if (branch !== "main") return planned(height);
+      if (height === 9) return [];
+      return height === 14 ? [...planned(9).filter((id) => id !== "tx-3250"), ...planned(14)] : planned(height);
+    },
+  });
+  chain.view = (member, ms) => ({
+    head: chain.heightAt(ms),
+    ...(member === 3 && ms < 7_500 && { branch: { name: "side", from: 9 } }),
+  });
+  const { texts, tables = [], metrics, states } = await judgeSimulated(chain);
+  expect(texts.retention).toContain("12 confirmed transactions were reversed, and 11 of them were included again");
+  expect(tables[0]?.rows.slice(0, 2)).toEqual([
+    ["tx-3250", "9", "no"],
+    ["tx-3000", "9", "at height 14"],
+  ]);
+  expect([metrics.lost_transactions, states.recovery, states["catch-up"]]).toEqual([1, "held", "held"]);
+});

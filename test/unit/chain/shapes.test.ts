@@ -1,0 +1,86 @@
+import { describe, expect, test } from "vitest";
+import { type Defect, defects, judgeShape, plainShape, randomShape } from "../../support/chain-shapes.ts";
+import { variables } from "../../support/level.ts";
+
+const kinds = [undefined, ...(Object.keys(defects) as Defect[])];
+
+/** `npm run test:all -- unit` runs all combinations, and the other commands a slice. */
+const combinations = process.env[variables.level] === "all" ? 2_250 : 225;
+
+test(`of ${combinations} combinations of shapes and defects, no defect passes and no sound chain fails`, async () => {
+  const counts = { sound: 0, soundPassed: 0, defective: 0, named: 0 };
+  for (let seed = 0; seed < combinations; seed += 1) {
+    const defect = kinds[seed % kinds.length];
+    const shape = randomShape(seed);
+    const { verdict, states, texts } = await judgeShape(shape, defect, seed);
+    const label = `seed ${seed}, ${defect ?? "sound"}: ${JSON.stringify({ shape, texts })}`;
+    expect(verdict, label).not.toBe(defect === undefined ? "fail" : "pass");
+    if (defect === undefined) {
+      counts.sound += 1;
+      counts.soundPassed += Number(verdict === "pass");
+    } else {
+      counts.defective += 1;
+      counts.named += Number(states[defects[defect]] === "violated");
+    }
+  }
+  console.log(counts);
+  expect(counts.named / counts.defective).toBeGreaterThanOrEqual(0.95);
+  // The others have no verdict: their last block can never be read, because it waits for a next block that an idle chain does not make.
+  expect(counts.soundPassed / counts.sound).toBeGreaterThanOrEqual(0.85);
+}, 3_600_000);
+
+describe("heights without a block", () => {
+  const slots = { ...plainShape, emptyHeights: "absent" } as const;
+
+  test.each(["absent", "previous"] as const)("are compared, and do not count as blocks: %s", async (emptyHeights) => {
+    const { verdict, metrics, texts } = await judgeShape({ ...slots, emptyHeights }, undefined, 1);
+    expect(verdict).toBe("pass");
+    expect(Number(/^\d+/.exec(texts.agreement ?? "")?.[0])).toBeGreaterThanOrEqual(36);
+    expect(metrics.block_time).toBeGreaterThan(1.1 * slots.slotMs);
+  });
+
+  test("that members answer with an error need the parent of each block", async () => {
+    const errors = { ...slots, emptyHeights: "error" } as const;
+    const { verdict, unknown = [] } = await judgeShape(errors, undefined, 1);
+    expect([verdict, unknown[0]?.fix]).toEqual(["invalid", expect.stringContaining("add `parent` or `absent`")]);
+    expect((await judgeShape({ ...errors, hasParents: true }, undefined, 1)).verdict).toBe("pass");
+  });
+
+  test("are distinguished from a hole in the storage of one member", async () => {
+    const { verdict, warnings = [] } = await judgeShape(slots, undefined, 1, (member, _, height) =>
+      member === 1 && height !== undefined && height >= 18 && height <= 23 ? "absent" : undefined,
+    );
+    expect(verdict).toBe("pass");
+    expect(warnings[0]?.text).toMatch(
+      /^member-1 returned no block at heights 1\d to 2\d, although its later blocks build on/,
+    );
+  });
+});
+
+test("the last transactions of an idle chain with finality by depth are not lost, and not infinitely slow", async () => {
+  const { verdict, texts, metrics } = await judgeShape(
+    { ...plainShape, hasEmptyBlocks: false, depth: 3 },
+    undefined,
+    1,
+  );
+  expect(verdict).toBe("pass");
+  expect(texts.inclusion).toContain("none was lost; 6 are in the last blocks of an idle chain");
+  expect(metrics["send.finality.max"]).toBeLessThan(3_000);
+});
+
+test("a chain that begins at a large height with the load has no lag", async () => {
+  const { verdict, metrics } = await judgeShape(
+    { ...plainShape, firstHeight: 5_000_000, startsWithLoad: true },
+    undefined,
+    1,
+  );
+  expect([verdict, metrics.block_lag]).toEqual(["pass", 0]);
+  expect(metrics.block_time).toBeCloseTo(500, -2);
+});
+
+test("a rate limit that refuses half of the time does not prevent a pass", async () => {
+  const { verdict } = await judgeShape(plainShape, undefined, 1, (_, ms) =>
+    ms % 5_000 > 2_500 ? "refused" : undefined,
+  );
+  expect(verdict).toBe("pass");
+});
