@@ -134,6 +134,23 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
     });
   });
 
+  describeExtended("a chain with empty slots", () => {
+    const file = "test/e2e/slot-chain.yaml";
+
+    test("passes while a member is paused", async () => {
+      const pause = "faults=[{at: 4s, for: 3s, kind: pause, target: {ordinals: [1]}}]";
+      expectVerdict(await run(file, "slots", pause), "pass");
+    });
+
+    test("fails if each side of a partition finalizes blocks in its own slots", async () => {
+      const links = "{between: [{ordinals: [0, 2]}, {ordinals: [1, 3]}]}";
+      const outcome = await run(file, "slots", `faults=[{at: 2s, for: 12s, kind: partition, links: ${links}}]`);
+      expectVerdict(outcome, "fail");
+      const violated = outcome.summary.properties?.filter(({ state }) => state === "violated");
+      expect(violated?.map(({ name }) => name)).toEqual(["agreement", "retention"]);
+    });
+  });
+
   describeExtended("geth with Clique", () => {
     test("a partition causes a reorg that changes no final block", async () => {
       const outcome = await run("examples/geth-clique.yaml", "geth-clique");
