@@ -44,6 +44,8 @@ export function writesText(found: Found): string {
 
 /** `327 of 637 acknowledged writes were read back, enough to detect a loss of 2 % or more` */
 export function keptText({ acknowledged, keys_checked: read, shown_loss: shown }: Found): string {
+  // Older results can count more keys than acknowledged writes.
+  if (read > acknowledged) return `${plural(read, "key")} were read back`;
   const sample = `${formatCount(read)} of ${plural(acknowledged, "acknowledged write")} ${read === 1 ? "was" : "were"} read back`;
   if (shown === undefined || read >= acknowledged) return sample;
   return shown === 1

@@ -438,4 +438,8 @@ export const mistakes: readonly Mistake[] = [
   ["mesh", { "workload.parameters.entries": 10_000, "workload.parameters.valueSize": "1Ki" }],
   ["mesh", { "workload.parameters.entries": 10_000, "workload.parameters.valueSize": "64Ki", "network.memory": "4Gi" }],
   ["mesh", { "network.peers": 4, faults: [{ at: "5s", kind: "rewire", target: { ordinals: [0] } }] }],
+
+  // waivers
+  ["kv", { waive: ["agreement"] }, { waive: ["durability"] }],
+  ["kv", { waive: ["durability"], ...objective("lost_writes", { max: 0 }) }],
 ];
