@@ -11,6 +11,8 @@ const leadMs = 2_000;
 /** A height that is first read more than this long after the measure phase starts is not the height at its start. */
 const lateStartMs = 2_000;
 const checkMs = 10;
+/** No chain makes this many blocks between two polls. */
+const largeFirstHeight = 1_000;
 
 type Save = FaultContext["save"];
 
@@ -89,8 +91,15 @@ export class HeightWatch {
     const height = this.#at(this.#fromMs) ?? first.height;
     if ("height" in event && height < event.height) return event.height;
     if (first.atMs > this.#fromMs + lateStartMs) return unknown;
-    if ("blocks" in event) return height + event.blocks;
+    if ("blocks" in event) return (height > 0 ? height : await this.#heightBeforeFirstBlock(limitMs)) + event.blocks;
     return `it was to start at height ${event.height}, but the chain was already at ${height} when the measure phase began`;
+  }
+
+  /** A chain that has no block yet reports height 0, whatever the height of its first block will be. */
+  async #heightBeforeFirstBlock(limitMs: number): Promise<number> {
+    const first = () => this.#heights.find(({ height }) => height > 0)?.height ?? 0;
+    await this.#until(() => first() > 0, limitMs);
+    return first() > largeFirstHeight ? first() - 1 : 0;
   }
 
   async #poll(head: () => Promise<number>, pod: string, firstMs: number, intervalMs: number): Promise<void> {

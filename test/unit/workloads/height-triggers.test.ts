@@ -65,6 +65,15 @@ test("a fault starts when the first member reaches the height, although others a
   expect(await result).toMatchObject({ applied: true, plannedAtMs: 31_000, height: { wanted: 20, seen: 20 } });
 });
 
+test("blocks count from the first block of a chain that begins at a large height", async () => {
+  const { advance, start } = chain(9_000, 0, 0);
+  const { result } = start({ blocks: 5 });
+  await advance(10_000, 0, 0);
+  await advance(11_000, 5_000_000, 0);
+  await advance(20_000, 5_000_004, 0);
+  expect(await result).toMatchObject({ actedAtMs: 20_000, height: { wanted: 5_000_004 } });
+});
+
 test("blocks count from the start of the measure phase, and the evidence has the height at the act", async () => {
   const { advance, start } = chain(9_000, 98, 90);
   const { result } = start({ blocks: 5 }, undefined, () => advance(22_000, 108, 108));
