@@ -220,7 +220,7 @@ function remarksOn({ experiment, spec, environment }: RunData, whole: WholeRun |
   const add = (check: string, text: string, fix: string): void => void remarks.push({ check, text, fix });
   if (experiment?.objectives.length === 0) {
     const text =
-      "The experiment has no objectives, so the verdict says only that the run is valid and that most operations succeeded.";
+      "The experiment has no objectives, so the verdict covers only its properties, and that most operations succeeded.";
     add("no-objectives", text, "List the requirements for the network under objectives.");
   }
   if (spec?.arrival.kind === "closed") {
