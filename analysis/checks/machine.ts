@@ -53,6 +53,24 @@ function shortagesOf({ result }: WorkerData): Shortages {
   return known;
 }
 
+/** A machine that gets most of the CPU time that it asks for can slow a network down, but cannot stop it. */
+const haltingStolenShare = 0.5;
+
+/** Like {@link wasShortOfCpu}, but only for a shortage that is severe enough to stop a network. */
+export function wasStarvedOfCpu(
+  run: Pick<MeasuredRun, "workers" | "startAtMs">,
+  fromMs: number,
+  toMs: number,
+): boolean {
+  const isMild = ({ nodeStolen }: Second) => (nodeStolen ?? 0) < haltingStolenShare;
+  const workers = run.workers.map((worker) => {
+    const { health } = worker.result;
+    const supply = (health.supply ?? []).map((second) => (isMild(second) ? { ...second, nodeStolen: 0 } : second));
+    return { ...worker, result: { ...worker.result, health: { ...health, supply } } };
+  });
+  return wasShortOfCpu({ workers, startAtMs: run.startAtMs }, fromMs, toMs);
+}
+
 /** True when drivers or their nodes were short of CPU in at least half of a stretch; ms since 1970. */
 export function wasShortOfCpu(
   { workers, startAtMs }: Pick<MeasuredRun, "workers" | "startAtMs">,

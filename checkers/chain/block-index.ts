@@ -21,8 +21,10 @@ type BlockListener = (member: Endpoint, height: number, block: Block, isNew: boo
 export class BlockIndex {
   /** The heights at which members gave different final answers, or one member changed its answer. */
   readonly conflicts = new Set<number>();
+  /** The first height at which members named different parents for one hash. */
+  ambiguousHeight: number | undefined;
   /** The first spelling of each hash, and the greatest height at which a member had the block's predecessor. */
-  readonly #blocks = new Map<string, { readonly hash: string; predecessor: number }>();
+  readonly #blocks = new Map<string, { readonly hash: string; readonly parent: string; predecessor: number }>();
   /** The first final answer at each height. */
   readonly #finals = new Map<number, string>();
   readonly #gaps: Gap[] = [];
@@ -34,9 +36,11 @@ export class BlockIndex {
 
   /** Adds a block that was read, and returns its hash in the spelling that all members share. */
   add(member: Endpoint, height: number, block: Block): string {
-    const known = this.spellingOf(block.hash);
-    const hash = known ?? block.hash;
-    if (known === undefined) this.#blocks.set(normalized(hash), { hash, predecessor: -1 });
+    const known = this.#blocks.get(normalized(block.hash));
+    const hash = known?.hash ?? block.hash;
+    const parent = normalized(block.parent ?? "");
+    if (known === undefined) this.#blocks.set(normalized(hash), { hash, parent, predecessor: -1 });
+    else if (known.parent !== parent) this.ambiguousHeight ??= height;
     this.#listener?.(member, height, { ...block, hash }, known === undefined);
     return hash;
   }

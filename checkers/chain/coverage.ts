@@ -29,7 +29,10 @@ export function judgeCoverage(
   const property = isAlone ? "retention" : "agreement";
   const doubt = whyTooFew(run, blocks, members) ?? whyUnobserved(run, members);
   if (doubt !== undefined) found.unknown.push({ ...doubt, property });
-  if (all.hole !== undefined) {
+  if (all.ambiguousHeight !== undefined) {
+    const text = `the block at height ${all.ambiguousHeight} was returned with different parents, so equal hashes do not prove equal chains.`;
+    found.unknown.push({ text, fix: fixes.section, property });
+  } else if (all.hole !== undefined) {
     const { member, from, to } = all.hole;
     found.warnings.push({
       text: `${podOf(run, member)} returned no block at heights ${from} to ${to}, although its later blocks build on blocks there.`,

@@ -1,4 +1,4 @@
-import { wasShortOfCpu } from "../../analysis/checks/machine.ts";
+import { wasStarvedOfCpu } from "../../analysis/checks/machine.ts";
 import { formatCount, formatMs, formatTenths } from "../../analysis/report/format.ts";
 import { splitMetric } from "../../schema/metric-names.ts";
 import type { TextTable } from "../../schema/summary.ts";
@@ -61,7 +61,7 @@ export function judge(analyzed: Run, settings: ChainRun["settings"]): BuiltInJud
   const reversals = isSplit ? [] : reportReversals(run, lookup, found);
   const limits = {
     recoverMs: experiment.recover,
-    wasShortOfCpu: (fromMs: number, toMs: number) => wasShortOfCpu(analyzed, fromMs, toMs),
+    wasShortOfCpu: (fromMs: number, toMs: number) => wasStarvedOfCpu(analyzed, fromMs, toMs),
   };
   const haltedUntilMs = isSplit ? undefined : judgeRecovery(run, lookup, limits, found);
   if (isSplit) skip(["recovery", "catch-up"], experiment.waive, found);

@@ -27,6 +27,8 @@ const watchEndSchema = z.strictObject({
   unfinalized: z.array(z.string()).optional(),
   /** The greatest height above the final one that could not be read at the end. */
   unreadHeight: z.int().optional(),
+  /** The first height at which members named different parents for one hash. */
+  ambiguousHeight: z.int().optional(),
   /** The first range of heights at which a member lacked blocks that its later blocks build on. */
   hole: z.strictObject({ member: z.int(), from: z.int(), to: z.int() }).optional(),
   /** The height of a final block below which no member returned a block any more. */

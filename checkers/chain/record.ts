@@ -111,6 +111,7 @@ class ChainRecorder implements BuiltInRecorder {
       lastDueMs: this.#lastDueUs / 1000,
       unfinalized: [...new Set(members.flatMap(unfinalizedBlocks))],
       ...(unreadHeight !== undefined && { unreadHeight }),
+      ...(this.#index.ambiguousHeight !== undefined && { ambiguousHeight: this.#index.ambiguousHeight }),
       ...(hole && { hole: { member: hole.member, from: hole.from, to: hole.to } }),
       ...(unlinked && { unlinkedHeight: unlinked.to + 1 }),
     };

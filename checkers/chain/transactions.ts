@@ -55,8 +55,11 @@ export function judgeTransactions(
 function judgeInclusion(run: ChainRun, { acknowledged, outstanding }: TransactionLookup, found: Findings): void {
   const { terms, settings, objectives } = run;
   const { lost = [], undecided = [], idle = [] } = Object.groupBy(outstanding, ({ state }) => state);
-  found.metrics.lost_transactions = lost.length;
-  if (settings.isLog) found.metrics.lost_entries = lost.length;
+  // While transactions are undecided, a count of zero has not been measured.
+  if (lost.length > 0 || undecided.length === 0) {
+    found.metrics.lost_transactions = lost.length;
+    if (settings.isLog) found.metrics.lost_entries = lost.length;
+  }
   const isPromised = settings.isLog || objectives.some(({ metric }) => metric === "lost_transactions");
   const needsAll =
     isPromised || objectives.some(({ metric }) => /_transactions$|\.(finality|inclusion)\./.test(metric));

@@ -48,6 +48,7 @@ export interface SimulatedChain {
   /** Returns undefined while the member does not answer. */
   view(member: number, ms: number): View | undefined;
   hashOf(height: number, branch: string): string;
+  parentOf?(height: number, member: number): string;
   idOf?(sentMs: number): string;
   /** Returns the heights of the blocks that contain a transaction. */
   placesOf(id: string, sentMs: number): number[];
@@ -154,7 +155,12 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
       const name = branch !== undefined && height >= branch.from ? branch.name : "main";
       const planned = (one: number) => contents.get(one) ?? [];
       const transactions = chain.contentsOf?.(height, name, planned) ?? planned(height);
-      return { hash: chain.hashOf(height, name), transactions: hasOnlyHeaders ? [] : transactions };
+      const parent = chain.parentOf?.(height, ordinal);
+      return {
+        hash: chain.hashOf(height, name),
+        ...(parent && { parent }),
+        transactions: hasOnlyHeaders ? [] : transactions,
+      };
     },
   };
   const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);

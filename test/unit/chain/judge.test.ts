@@ -151,6 +151,16 @@ test("the coverage names a member of which few blocks were read", async () => {
   expect(coverage).toBe("18 final heights were compared at 4 members (9 of them at member-3).");
 });
 
+test("one hash with two parents gives no verdict", async () => {
+  const chain = plainChain();
+  chain.parentOf = (height, member) => `main-${member === 2 && height === 12 ? 10 : height - 1}`;
+  const { verdict, texts } = await judgeSimulated(chain);
+  expect([verdict, texts.agreement]).toEqual([
+    "invalid",
+    expect.stringContaining("height 12 was returned with different parents"),
+  ]);
+});
+
 test("hashes that differ only in spelling are equal", async () => {
   const hashOf = (height: number, branch: string) =>
     branch === "main" ? `0x${"ab".repeat(16)}${height}` : `${"AB".repeat(16)}${height}`;
@@ -230,7 +240,7 @@ describe("no verdict", () => {
 
   test("a transaction whose block the chain is still finalizing is not counted as lost", async () => {
     const { metrics, unknown } = await judgeSimulated(plainChain({ objectives: lossObjective, depth: 35 }, 100));
-    expect(metrics.lost_transactions).toBe(0);
+    expect(metrics).not.toHaveProperty("lost_transactions");
     expect(textsOf(unknown)).toContain("were not yet final when the wait ended");
   });
 
@@ -242,7 +252,7 @@ describe("no verdict", () => {
       return `${branch}-${height}`;
     };
     const { metrics, unknown } = await judgeSimulated({ ...chain, hashOf });
-    expect(metrics.lost_transactions).toBe(0);
+    expect(metrics).not.toHaveProperty("lost_transactions");
     expect(textsOf(unknown)).toContain("1 acknowledged transaction may or may not be in the final chain");
   });
 });
