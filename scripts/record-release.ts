@@ -40,7 +40,7 @@ async function recordInterface(checkout: string, output: string): Promise<void> 
   const texts = await Promise.all(files.map((name) => readFile(join(checkout, "examples", name), "utf8")));
   const examples = files.filter((_, index) => !isStudy(texts[index] ?? ""));
   await mkdir(join(output, "examples"), { recursive: true });
-  for (const name of [...examples, "connectors"]) // which examples include
+  for (const name of [...examples, "connectors", "setup"]) // which examples include
     await cp(join(checkout, "examples", name), join(output, "examples", name), { recursive: true });
   await cp(join(checkout, "docs/results.md"), join(output, "results.md"));
   await writeFile(join(output, "commands.json"), await ask("commands"));

@@ -110,9 +110,7 @@ export const chain: BuiltInChecker<Observed | null> = {
     waitMs: ({ network }, system) => system.finality?.(network).settle ?? defaultSettleMs,
   },
   waivedInSearch: ({ validators }, faults) =>
-    validators?.twins.length && faults.every(({ kind, links }) => kind !== "partition" || links !== "twins")
-      ? ["twins"]
-      : [],
+    validators?.twins.length && faults.every(({ links }) => links !== "twins") ? ["twins"] : [],
   whyNotCompared: ({ definition }) =>
     definition?.includesWarmup ? undefined : "it is measured by polling; name it with --metric to judge it",
   judgedOperations: ({ subject, percentile }, system) => {

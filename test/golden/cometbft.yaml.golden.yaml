@@ -6,7 +6,13 @@ experiment:
   name: cometbft
   network:
     chain:
-      block: {get: "/block?height={height}", hash: json.result.block_id.hash, headers: {}, transactions: json.result.block.data.txs}
+      block:
+        get: /block?height={height}
+        hash: json.result.block_id.hash
+        headers: {}
+        height: json.result.block.header.height
+        parent: json.result.block.header.last_block_id.hash
+        transactions: json.result.block.data.txs
       final: head
       head: {get: /status, headers: {}, height: json.result.sync_info.latest_block_height}
     command: [cometbft, node, --proxy_app=persistent_kvstore, --rpc.laddr=tcp://0.0.0.0:26657]
@@ -560,7 +566,13 @@ graph:
           operations: {send: 1}
           parameters:
             chain:
-              block: {get: "/block?height={height}", hash: json.result.block_id.hash, headers: {}, transactions: json.result.block.data.txs}
+              block:
+                get: /block?height={height}
+                hash: json.result.block_id.hash
+                headers: {}
+                height: json.result.block.header.height
+                parent: json.result.block.header.last_block_id.hash
+                transactions: json.result.block.data.txs
               final: head
               head: {get: /status, headers: {}, height: json.result.sync_info.latest_block_height}
             distribution: uniform

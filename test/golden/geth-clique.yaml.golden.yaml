@@ -7,7 +7,9 @@ experiment:
       block:
         hash: json.result.hash
         headers: {}
+        height: json.result.number
         json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: ["{height.hex()}", false]}
+        parent: json.result.parentHash
         post: /
         transactions: json.result.transactions
       final: {depth: 6}
@@ -616,7 +618,9 @@ graph:
               block:
                 hash: json.result.hash
                 headers: {}
+                height: json.result.number
                 json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: ["{height.hex()}", false]}
+                parent: json.result.parentHash
                 post: /
                 transactions: json.result.transactions
               final: {depth: 6}

@@ -24,7 +24,11 @@ const acceptedSchema = z.record(
   z.array(z.object({ path: z.array(z.union([z.string(), z.int()])), value: z.unknown() })),
 );
 
-describe.each(releases)("experiments of %s", (release) => {
+const accepted = await Promise.all(
+  releases.map(async (release) => ({ release, examples: await recorded(release, "accepted.json.gz", acceptedSchema) })),
+);
+
+describe.each(accepted)("experiments of $release", ({ release, examples }) => {
   test("its examples are accepted", async () => {
     const folder = recordedPath(release, "examples");
     for (const name of (await readdir(folder)).filter((file) => file.endsWith(".yaml"))) {
@@ -33,21 +37,19 @@ describe.each(releases)("experiments of %s", (release) => {
     }
   });
 
-  test("what it accepted is accepted", async () => {
+  test.each(Object.entries(examples))("the changes of %s that it accepted are accepted", async (name, variations) => {
     const refused: string[] = [];
-    for (const [name, variations] of Object.entries(await recorded(release, "accepted.json.gz", acceptedSchema))) {
-      const example: unknown = parse(await readFile(recordedPath(release, "examples", name), "utf8"), {
-        logLevel: "error",
-      });
-      for (const variation of variations) {
-        try {
-          parseExperiment(JSON.stringify(vary(example, variation)), name);
-        } catch (error) {
-          if (!(error instanceof InputError)) throw error;
-          const unexplained = error.problems.filter(({ rule }) => !corrections.some(([known]) => known.test(rule)));
-          const change = `${name}, ${variation.path.join(".")} = ${JSON.stringify(variation.value)}`;
-          refused.push(...unexplained.map(({ path, rule }) => `${change}: ${path}: ${rule}`));
-        }
+    const example: unknown = parse(await readFile(recordedPath(release, "examples", name), "utf8"), {
+      logLevel: "error",
+    });
+    for (const variation of variations) {
+      try {
+        parseExperiment(JSON.stringify(vary(example, variation)), name);
+      } catch (error) {
+        if (!(error instanceof InputError)) throw error;
+        const unexplained = error.problems.filter(({ rule }) => !corrections.some(([known]) => known.test(rule)));
+        const change = `${name}, ${variation.path.join(".")} = ${JSON.stringify(variation.value)}`;
+        refused.push(...unexplained.map(({ path, rule }) => `${change}: ${path}: ${rule}`));
       }
     }
     expect(refused).toEqual([]);
