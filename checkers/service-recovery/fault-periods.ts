@@ -1,5 +1,6 @@
 import type { Protocol } from "../../analysis/measured-run.ts";
-import { faultTraits } from "../../schema/faults.ts";
+import { faultTraits, memberFaultKinds } from "../../schema/faults.ts";
+import { isOnLinks } from "../../schema/link-set.ts";
 import { endOfFault, type FaultEvidence, startOfFault } from "../../schema/run.ts";
 
 /** The time for which a fault or an action affected the network, in milliseconds since 1970. */
@@ -18,7 +19,7 @@ export function faultPeriods({ faults, members }: Protocol["conductor"]): FaultP
   return faults.flatMap((fault) => {
     const fromMs = startOfFault(fault);
     if (fromMs === null) return [];
-    const isAction = fault.kind === "request" || faultTraits[fault.kind].changes !== undefined;
+    const isAction = !isOnLinks(fault) && memberFaultKinds.every((kind) => kind !== fault.kind);
     return { isAction, fromMs, toMs: endOfFault(fault) ?? (isAction ? never : releasedAtMs(fault, createdAtMs)) };
   });
 }

@@ -17,6 +17,7 @@ const corrections: readonly (readonly [rule: RegExp, before: string])[] = [
   [/^it needs [\d,]+ operations/, "the run was invalid, for it had too few"],
   [/^members of a \w+ network do not report the writes they receive/, "the drivers ended with an error"],
   [/^contract_call needs a contract, which must be in a block/, "the drivers gave up before the load"],
+  [/^all members are named, so no other is left/, "above 100 members, a role selected only the first three"],
 ];
 
 const acceptedSchema = z.record(
