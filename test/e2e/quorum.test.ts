@@ -92,9 +92,12 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
   });
 
   test("the blocks of all nodes were compared, and the transactions of both operations were found", () => {
-    const { metrics, checks, checkers } = run.summary;
+    const { metrics, checks, properties = [] } = run.summary;
     expect(checks.find(({ check }) => check === "chain")?.text).toMatch(/final heights were compared at 4 members/);
-    expect(checkers?.find(({ name }) => name === "chain")?.text).toMatch(/of \d{3} acknowledged transactions, none/);
+    expect(properties.find(({ name }) => name === "inclusion")).toMatchObject({
+      state: "held",
+      text: expect.stringMatching(/of \d{3} acknowledged transactions, none/),
+    });
     expect(metrics).toMatchObject({ forked_heights: 0, stuck_members: 0, duplicate_transactions: 0, reorgs: 0 });
     expect(metrics.finality_gap).toBeGreaterThan(8_000);
     for (const operation of ["transfer", "contract_call"])
