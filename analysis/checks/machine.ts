@@ -13,8 +13,8 @@ import { thresholds } from "./thresholds.ts";
 type Second = NonNullable<WorkerData["result"]["health"]["supply"]>[number];
 
 /** Signs that a driver or its node was short of CPU: a share, its bound, and words for it. */
-const signs: readonly (readonly [(second: Second) => number | null, number, string])[] = [
-  [({ nodeStolen }) => nodeStolen, thresholds.maxNodeStolen, "the hypervisor withheld CPU time from the node"],
+const shortageSigns = (maxStolen: number): (readonly [(second: Second) => number | null, number, string])[] => [
+  [({ nodeStolen }) => nodeStolen, maxStolen, "the hypervisor withheld CPU time from the node"],
   [({ nodeBusy }) => nodeBusy, thresholds.maxNodeBusy, "the node had no CPU left"],
   [({ throttled }) => throttled, thresholds.maxThrottled, "the driver was throttled by its CPU limit"],
   [({ waited }) => waited, thresholds.maxCpuWait, "the driver had to wait for a CPU"],
@@ -30,7 +30,7 @@ type Shortages = ReadonlyMap<number, string | null>;
  * excuse, nor is one with CPU to spare.
  */
 export const machineCheck: Check<WholeRun> = (run, found) => {
-  const shortages = run.workers.map(shortagesOf);
+  const shortages = run.workers.map((worker) => shortagesOf(worker, thresholds.maxNodeStolen));
   const seconds = shortages.flatMap((known) => [...known.values()]);
   if (seconds.length === 0) {
     return null;
@@ -42,7 +42,8 @@ export const machineCheck: Check<WholeRun> = (run, found) => {
   return `The machine lacked CPU for ${formatRatio(short)} of the measure phase${missed.length === 0 ? ", and no objective was missed" : ""}.`;
 };
 
-function shortagesOf({ result }: WorkerData): Shortages {
+function shortagesOf({ result }: WorkerData, maxStolen: number): Shortages {
+  const signs = shortageSigns(maxStolen);
   const known = new Map<number, string | null>();
   for (const second of result.health.supply ?? []) {
     const [, , sign = null] = signs.find(([share, bound]) => (share(second) ?? 0) > bound) ?? [];
@@ -53,33 +54,22 @@ function shortagesOf({ result }: WorkerData): Shortages {
   return known;
 }
 
-/** A machine that gets most of the CPU time that it asks for can slow a network down, but cannot stop it. */
-const haltingStolenShare = 0.5;
+/** A hypervisor that withholds less than this share of the CPU time can slow a network down, but cannot stop it. */
+export const haltingStolenShare = 0.5;
 
-/** Like {@link wasShortOfCpu}, but only for a shortage that is severe enough to stop a network. */
-export function wasStarvedOfCpu(
-  run: Pick<MeasuredRun, "workers" | "startAtMs">,
-  fromMs: number,
-  toMs: number,
-): boolean {
-  const isMild = ({ nodeStolen }: Second) => (nodeStolen ?? 0) < haltingStolenShare;
-  const workers = run.workers.map((worker) => {
-    const { health } = worker.result;
-    const supply = (health.supply ?? []).map((second) => (isMild(second) ? { ...second, nodeStolen: 0 } : second));
-    return { ...worker, result: { ...worker.result, health: { ...health, supply } } };
-  });
-  return wasShortOfCpu({ workers, startAtMs: run.startAtMs }, fromMs, toMs);
-}
-
-/** True when drivers or their nodes were short of CPU in at least half of a stretch; ms since 1970. */
+/**
+ * Returns true if drivers or their nodes were short of CPU in at least half of a period. Times are milliseconds since 1970.
+ *
+ * @param maxStolen The share of stolen CPU time above which a second counts as a shortage
+ */
 export function wasShortOfCpu(
   { workers, startAtMs }: Pick<MeasuredRun, "workers" | "startAtMs">,
   fromMs: number,
   toMs: number,
+  maxStolen: number = thresholds.maxNodeStolen,
 ): boolean {
-  const seconds = workers.flatMap((worker) =>
-    [...shortagesOf(worker)].filter(([at]) => at * 1000 >= fromMs - startAtMs - 1000 && at * 1000 < toMs - startAtMs),
-  );
+  const isInPeriod = (second: number) => second * 1000 >= fromMs - startAtMs - 1000 && second * 1000 < toMs - startAtMs;
+  const seconds = workers.flatMap((worker) => [...shortagesOf(worker, maxStolen)].filter(([at]) => isInPeriod(at)));
   return seconds.length > 0 && 2 * seconds.filter(([, sign]) => sign !== null).length >= seconds.length;
 }
 

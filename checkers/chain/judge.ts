@@ -1,4 +1,4 @@
-import { wasStarvedOfCpu } from "../../analysis/checks/machine.ts";
+import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/machine.ts";
 import { formatCount, formatMs, formatTenths } from "../../analysis/report/format.ts";
 import { splitMetric } from "../../schema/metric-names.ts";
 import type { TextTable } from "../../schema/summary.ts";
@@ -34,7 +34,7 @@ export function judge(analyzed: Run, settings: ChainRun["settings"]): BuiltInJud
   const { experiment, spec } = analyzed;
   const run = chainRunOf(analyzed, settings);
   const twins = spec.endpoints.filter(isTwin);
-  const titles = propertyTitles(run.terms);
+  const titles = propertyTitles(run.terms, run.faults.length > 0);
   const found = noFindings();
   const hasTransactions = run.workers.some(({ chain_transactions }) => chain_transactions.rows > 0);
   if (twins.length === 0) found.notApplicable.push("twins");
@@ -61,7 +61,7 @@ export function judge(analyzed: Run, settings: ChainRun["settings"]): BuiltInJud
   const reversals = isSplit ? [] : reportReversals(run, lookup, found);
   const limits = {
     recoverMs: experiment.recover,
-    wasShortOfCpu: (fromMs: number, toMs: number) => wasStarvedOfCpu(analyzed, fromMs, toMs),
+    wasShortOfCpu: (fromMs: number, toMs: number) => wasShortOfCpu(analyzed, fromMs, toMs, haltingStolenShare),
   };
   const haltedUntilMs = isSplit ? undefined : judgeRecovery(run, lookup, limits, found);
   if (isSplit) skip(["recovery", "catch-up"], experiment.waive, found);

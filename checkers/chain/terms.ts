@@ -41,10 +41,10 @@ const logTerms: Terms = {
 export const termsOf = ({ isLog }: { readonly isLog?: true | undefined }): Terms => (isLog ? logTerms : chainTerms);
 
 /** Returns the title of each property of the checker. */
-export const propertyTitles = (terms: Terms) => ({
+export const propertyTitles = (terms: Terms, hasFaults = true) => ({
   agreement: `Members agree on ${terms.finalBlocks}`,
   retention: `${terms.finalBlocks.replace(/^./, (letter) => letter.toUpperCase())} stay`,
-  recovery: `The ${terms.chain} recovers after the last fault`,
+  recovery: `The ${terms.chain} ${hasFaults ? "recovers after the last fault" : "keeps growing"}`,
   "catch-up": "Every member catches up",
   inclusion: `Acknowledged ${terms.transactions} are in ${terms.finalChain}`,
   uniqueness: `No ${terms.transaction} is included twice`,

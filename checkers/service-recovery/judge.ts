@@ -1,4 +1,4 @@
-import { wasShortOfCpu } from "../../analysis/checks/machine.ts";
+import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/machine.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatMs, plural, sentence } from "../../analysis/report/format.ts";
 import { podChanges } from "../../schema/pod-changes.ts";
@@ -94,7 +94,7 @@ function violated(
 
 /** Returns a doubt if the machine or the cluster may have caused the outage. A violation would override the checks that report this. */
 function otherCause(run: MeasuredRun, outage: string, fromMs: number, toMs: number): Doubt | undefined {
-  if (wasShortOfCpu(run, fromMs, toMs))
+  if (wasShortOfCpu(run, fromMs, toMs, haltingStolenShare))
     return { text: `${outage}, but the machine was short of CPU.`, fix: fixes.quieter, machine: true };
   const change = podChanges(run).find(({ by, atMs }) => by === "others" && atMs <= toMs);
   if (change !== undefined)
