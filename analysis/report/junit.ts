@@ -2,7 +2,7 @@ import type { PropertyResult, Summary } from "../../schema/summary.ts";
 import { conclusion } from "./conclusion.ts";
 import { formatBounds, sentence } from "./format.ts";
 import { type Html, html, nothing } from "./html.ts";
-import { isBroken, measuredValue } from "./requirements.ts";
+import { distinctObjectives, isBroken, measuredValue } from "./requirements.ts";
 import { table } from "./terminal.ts";
 
 /** A test case; `message` is its head where it did not pass. */
@@ -77,11 +77,11 @@ function validityCases({ checks, reasons }: Summary): Case[] {
 
 const doesNotCount = "The run is invalid, so this result does not count.";
 
-const objectiveCases = ({ objectives, valid }: Summary): Case[] =>
-  objectives.map((objective) => {
+const objectiveCases = (summary: Summary): Case[] =>
+  distinctObjectives(summary).map((objective) => {
     const { metric, met, reason = "not met" } = objective;
     const name = `${metric} ${formatBounds(objective)}`;
-    if (!valid) return { name, outcome: "skipped", text: doesNotCount };
+    if (!summary.valid) return { name, outcome: "skipped", text: doesNotCount };
     const value = measuredValue(objective);
     const measured = value === undefined ? `not measured: ${reason}` : `measured ${value}`;
     return met

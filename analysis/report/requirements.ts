@@ -11,13 +11,17 @@ export interface Requirement {
 }
 
 /** Returns one row for each property, then one for each objective that does not repeat a violated property. */
-export function requirementsOf({ properties = [], objectives, valid }: Summary): Requirement[] {
-  const distinct = objectives.filter((objective) => !properties.some((property) => repeats(objective, property)));
+export function requirementsOf(summary: Summary): Requirement[] {
+  const { properties = [], valid } = summary;
   return [
     ...properties.map((property) => propertyRow(property, valid)),
-    ...distinct.map((objective) => objectiveRow(objective, valid)),
+    ...distinctObjectives(summary).map((objective) => objectiveRow(objective, valid)),
   ];
 }
+
+/** Returns the objectives that do not repeat a violated property. */
+export const distinctObjectives = ({ properties = [], objectives }: Summary): ObjectiveResult[] =>
+  objectives.filter((objective) => !properties.some((property) => repeats(objective, property)));
 
 /** True if the objective is implied by the violation that the property already reports. */
 export const repeats = ({ implied, reason }: ObjectiveResult, property: PropertyResult): boolean =>
