@@ -1,8 +1,9 @@
 import { formatMs, formatTenths, plural } from "../../analysis/report/format.ts";
 import type { Endpoint } from "../../schema/run.ts";
 import { pollEveryMs } from "./checker.ts";
+import { heightTable } from "./height-table.ts";
 import type { Sighting, Timeline } from "./heights.ts";
-import { type ChainRun, type Findings, fixes, listOf, timeOf } from "./run.ts";
+import { type ChainRun, type Findings, fixes, listOf } from "./run.ts";
 import { hasWaitedInFull, middleOfWait, never, releasesOf, whyNotWaited } from "./wait.ts";
 
 /** How far one member was behind the others. */
@@ -147,11 +148,11 @@ function describeStuck(run: ChainRun, stuck: readonly MemberProgress[]): Finding
   const height = `${behindIn === "final" ? terms.finalHeight : terms.height} ${Math.max(0, last[behindIn])}`;
   const where = last.state === "silent" ? "did not answer" : `was at ${height}`;
   const cause = `${listOf(stuck.map(({ endpoint }) => endpoint.pod))} never caught up`;
-  const rows = stuck.slice(0, 10).map(({ endpoint, timeline }) => {
-    const { head, final, atMs, problem } = timeline.at();
-    const heights = [head, final].map((one) => (one < 0 ? "–" : String(one)));
-    return [endpoint.pod, ...heights, timeOf(run, atMs), problem || "–"];
-  });
+  const stalled = stuck.map((one) => ({
+    pod: one.endpoint.pod,
+    timeline: one.timeline,
+    measure: one.behindIn ?? "head",
+  }));
   const subject = stuck.length > 1 ? endpoint.pod : "it";
   const detail = `${formatMs(run.settings.settleMs)} after the load, ${subject} ${where} while the ${terms.chain} was at ${highestAt(run)[behindIn]}`;
   return {
@@ -159,10 +160,6 @@ function describeStuck(run: ChainRun, stuck: readonly MemberProgress[]): Finding
     cause,
     text: `${cause}: ${detail}`,
     atMs: Math.round(Math.min(last.atMs, run.all.waitFromMs) - run.measureFromMs),
-    proof: {
-      caption: `${plural(stuck.length, "member")} behind`,
-      heads: ["member", "head:", "final:", "since:", "error"],
-      rows,
-    },
+    proof: heightTable(run, `${plural(stuck.length, "member")} behind`, stalled, never),
   };
 }

@@ -75,7 +75,8 @@ function whyTooFew(run: ChainRun, blocks: FinalBlocks, members: readonly MemberP
   const unread = total - compared.filter((height) => height > start).length;
   if (compared.length === 0 || unread > (1 - leastCompared) * total) {
     const text = `${formatCount(unread)} of the run's ${plural(total, terms.finalHeight)} could not be compared${lastErrorAt(run, run.spec.endpoints)}.`;
-    return { text, fix: run.settings.isLog ? fix : `${fix} ${fixes.empty}` };
+    const knowsEmptyHeights = run.settings.isLog || all.chain_gaps.rows > 0;
+    return { text, fix: knowsEmptyHeights ? fix : `${fix} ${fixes.empty}` };
   }
   // A hash covers all earlier blocks, so one recent block of a member is enough.
   const recentFrom = Math.max(all.target - (1 - leastCompared) * total, total > 0 ? start + 1 : 0);

@@ -3,7 +3,7 @@ import type { Endpoint } from "../../schema/run.ts";
 import type { Clock } from "../../workloads/core/clock.ts";
 import { type Block, type BlockReader, NoBlock } from "../../workloads/core/connector.ts";
 import type { BlockIndex } from "./block-index.ts";
-import { type QueuedRead, ReadQueue, type Walk } from "./read-queue.ts";
+import { type QueuedRead, type ReadBlock, ReadQueue, type Walk } from "./read-queue.ts";
 import type { ChainLog } from "./rows.ts";
 
 /** The number of concurrent requests for blocks to one member. */
@@ -75,8 +75,8 @@ export class MemberBlocks {
   /** All heights up to these have been queued once, and once as final. */
   #queuedUpTo: number;
   #queuedFinalUpTo: number;
-  /** The heights whose blocks were replaced since the last reorg was logged. */
-  #replaced: number[] = [];
+  /** The blocks that were replaced since the last reorg was logged. */
+  #replaced: ReadBlock[] = [];
 
   constructor(member: WatchedMember, base: number, context: BlocksContext) {
     this.base = base;
@@ -175,12 +175,13 @@ export class MemberBlocks {
     }
     // Some chains return an error for an empty height, and there is no block between a block and its parent.
     const answer = height > (walk?.parentHeight ?? height) ? "absent" : received;
-    const isRemoved = answer === "absent" && Boolean(this.hashAt(height));
+    const known = this.hashAt(height);
+    const isRemoved = answer === "absent" && known !== undefined && known !== noBlock;
     if (answer === "absent") this.#store(height, noBlock, false);
     if (this.#isWorthRetrying(height, answer, queued)) this.queue.retry(height, queued, this.#context.clock.nowUs());
     if (walk === undefined) return;
     const failures = walk.failures + Number(answer === "failed");
-    const removed = isRemoved ? [...walk.removed, height] : walk.removed;
+    const removed = isRemoved ? [...walk.removed, { height, hash: known }] : walk.removed;
     if (isRemoved && this.finalAt(walk.from) && !this.gapTops.has(walk.from)) this.gapTops.set(walk.from, undefined);
     if (failures <= mostWalkFailures && walk.from - height <= longestGap && height > this.base)
       this.queue.add(height - 1, { ...walk, failures, removed });
@@ -217,7 +218,7 @@ export class MemberBlocks {
       this.hasEmptyHeights ||= walk.from - height > 1 + walk.failures || walk.hash === hash;
     }
     if (hash === known) return;
-    if (known) this.#replaced.push(height);
+    if (known) this.#replaced.push({ height, hash: known });
     const parentHeight = this.parentBelow(height, block.parent);
     if (parentHeight === height - 1) index.addPredecessor(hash, parentHeight);
     else if (height > this.base)
@@ -245,15 +246,20 @@ export class MemberBlocks {
     if (this.#replaced.length === 0) return;
     // If the new branch is shorter, the blocks above its head were replaced as well.
     const kept = Math.max(0, head - this.base + 1);
-    const dropped = this.#hashes.splice(kept).filter((hash) => hash !== noBlock).length;
+    const dropped = this.#hashes.splice(kept).filter((hash) => hash !== noBlock);
     this.#isFinal.splice(kept);
+    const lowest = this.#replaced.reduce((least, { height }) => Math.min(least, height), Number.POSITIVE_INFINITY);
+    // Some chains answer for an empty height with the previous block, which may still be in the chain.
+    const hashes = new Set([...this.#replaced.map(({ hash }) => hash), ...dropped]);
+    hashes.delete(this.hashAt(this.blockBelow(lowest) ?? -1) ?? noBlock);
+    this.#replaced = [];
+    if (hashes.size === 0) return;
     const { log, clock } = this.#context;
     log.chain_reorgs?.add({
       member: this.#member.endpoint.ordinal,
       time_us: clock.nowUs(),
-      height: this.#replaced.reduce((lowest, height) => Math.min(lowest, height)),
-      depth: new Set(this.#replaced).size + dropped,
+      height: lowest,
+      depth: hashes.size,
     });
-    this.#replaced = [];
   }
 }

@@ -36,8 +36,8 @@ export class MemberWatch implements WatchedMember {
   #gaps: GapProofs | undefined;
   #problem: string | null = null;
   #logged = "";
-  /** With finality by depth, the final height is an estimate until the blocks on top of it have been counted. */
-  #isFinalKnown: boolean;
+  /** With finality by depth, `final` is an estimate, and this is the highest height that is known to have enough blocks on top. */
+  #provedFinal = -1;
   /** The recent heads, which are blocks even if the member cannot return them yet. */
   readonly #heads = new Set<number>();
   #verifyAtUs = 0;
@@ -47,11 +47,10 @@ export class MemberWatch implements WatchedMember {
   constructor(endpoint: Endpoint, context: WatchContext) {
     this.endpoint = endpoint;
     this.#context = context;
-    this.#isFinalKnown = context.depth === 0;
   }
 
   get readsAsFinal(): number {
-    return this.#isFinalKnown ? this.final : -1;
+    return this.#context.depth === 0 ? this.final : Math.min(this.final, this.#provedFinal);
   }
 
   get canRead(): boolean {
@@ -142,21 +141,25 @@ export class MemberWatch implements WatchedMember {
   /** Sets the final height to the highest one with `depth` blocks on top. Heights without a block do not count. */
   #countDepth(blocks: MemberBlocks, head: number): void {
     const { depth } = this.#context;
-    const isBlock = (height: number): boolean => {
+    /** Returns undefined for a height that is either empty or not indexed yet. */
+    const isBlock = (height: number): boolean | undefined => {
       const hash = blocks.hashAt(height);
       if (height < blocks.base) return true;
       if (hash) return hash !== blocks.hashAt(height - 1); // some chains answer for an empty height with the previous block
       if (hash === noBlock && blocks.hasBlockAbove(height)) return false;
       const isGivenUp = hash === undefined && blocks.queue.get(height) === undefined;
-      return this.#heads.has(height) || isGivenUp || (!blocks.hasEmptyHeights && blocks.highestFinal >= 0);
+      return this.#heads.has(height) || isGivenUp || undefined;
     };
-    let height = head + 1;
-    for (let counted = 0; counted <= depth && height > Math.max(-1, head - depth - longestGap); ) {
-      height -= 1;
-      if (isBlock(height)) counted += 1;
-    }
-    this.final = height;
-    this.#isFinalKnown = true;
+    const finalHeight = (countsUnread: boolean): number => {
+      let height = head + 1;
+      for (let counted = 0; counted <= depth && height > Math.max(-1, head - depth - longestGap); ) {
+        height -= 1;
+        if (isBlock(height) ?? countsUnread) counted += 1;
+      }
+      return height;
+    };
+    this.final = finalHeight(!blocks.hasEmptyHeights && blocks.highestFinal >= 0);
+    this.#provedFinal = finalHeight(false);
     this.#logHeights();
   }
 

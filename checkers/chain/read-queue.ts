@@ -1,3 +1,9 @@
+/** A block that a member returned earlier. */
+export interface ReadBlock {
+  readonly height: number;
+  readonly hash: string;
+}
+
 /** A descent from a new or replaced block that reads lower heights again until a block is unchanged. */
 export interface Walk {
   /** The height of the last block that the walk read. */
@@ -7,8 +13,8 @@ export interface Walk {
   readonly parentHeight: number | undefined;
   /** The heights since that block which could not be read. */
   readonly failures: number;
-  /** The heights since that block at which the member no longer has a block. */
-  readonly removed: readonly number[];
+  /** The blocks since that block at whose heights the member no longer has one. */
+  readonly removed: readonly ReadBlock[];
 }
 
 export interface QueuedRead {

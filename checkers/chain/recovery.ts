@@ -1,6 +1,7 @@
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../analysis/report/format.ts";
 import { endOfFault } from "../../schema/run.ts";
+import { heightTable } from "./height-table.ts";
 import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";
 import type { TransactionLookup } from "./transaction-lookup.ts";
 import { middleOfWait, never, releasesOf } from "./wait.ts";
@@ -26,78 +27,117 @@ interface Demand {
   readonly isCertain: boolean;
 }
 
+/** The times at which the faults ended. Without faults, both are the start of the measure phase. */
+interface FaultsEnd {
+  readonly hasFaults: boolean;
+  /** When the last fault stopped holding a member back. */
+  readonly releasedMs: number;
+  /** When all members were ready again. */
+  readonly readyMs: number;
+}
+
+/** A period without a new final block that was too long. */
+interface Halt {
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** A short clause for the conclusion. */
+  readonly cause: string;
+  /** A clause that says why the halt was too long. */
+  readonly detail: string;
+}
+
 /**
- * Judges whether the chain finalized blocks after the last fault, and still did when the load ended. Consensus protocols double their
- * timeouts while they lack a quorum, so a halt may take twice its length to end.
+ * Judges whether the chain finalized blocks after the last fault, and still did when the load ended.
  *
  * @returns when the last gap between final blocks ended: infinity for a permanent halt, and undefined if nothing was waiting
  */
 export function judgeRecovery(
   run: ChainRun,
   transactions: TransactionLookup,
-  { recoverMs, wasShortOfCpu }: RecoveryLimits,
+  limits: RecoveryLimits,
   found: Findings,
 ): number | undefined {
   const { terms, finals, measureFromMs } = run;
-  const releases = releasesOf(run.faults);
-  const releasedMs = Math.max(measureFromMs, ...releases);
-  const backMs = Math.max(releasedMs, ...run.faults.flatMap((fault) => endOfFault(fault) ?? []));
+  const { recoverMs } = limits;
+  const end = faultsEndOf(run);
   const timesMs = finals.steps.slice(1).map(({ atMs }) => atMs);
-  const { intervalsMs } = finals;
   const lastMs = finals.steps.findLast(({ isLive }) => isLive)?.atMs ?? finals.steps[0]?.atMs ?? measureFromMs;
-  const resumedMs = timesMs.find((atMs) => atMs > releasedMs);
   const demand = demandAfter(run, lastMs, transactions);
+  const isTooLong = (fromMs: number, untilMs: number) => untilMs >= deadlineOf(run, end, fromMs, recoverMs);
 
-  const factor = run.settings.depth > 0 ? haltIntervals.byDepth : haltIntervals.usual;
-  const usualMs = intervalsMs.length > 0 ? factor * median(intervalsMs) : recoverMs === undefined ? never : 0;
-  const isTooLong = (haltedAtMs: number, untilMs: number): boolean =>
-    untilMs - Math.max(haltedAtMs, backMs) >= Math.max(recoverMs ?? shortestHaltMs, usualMs, 2 * (backMs - haltedAtMs));
-  const addHalt = (haltedAtMs: number, untilMs: number, detail: string): boolean => {
-    const fromMs = Math.max(haltedAtMs, backMs);
-    const after = releases.length > 0 && haltedAtMs <= backMs ? " after the last fault" : "";
-    const text = `${terms.noProgress} for ${formatTenths(untilMs - fromMs)}${after}, ${detail}`;
-    if (wasShortOfCpu(fromMs, untilMs)) {
-      found.unknown.push({
-        text: `${text}, but CPU was short.`,
-        fix: fixes.again,
-        property: "recovery",
-        machine: true,
-      });
-      return false;
-    }
-    const cause = `the ${terms.chain} halted at ${terms.height} ${finals.at(haltedAtMs)}`;
-    const atMs = Math.round(haltedAtMs - measureFromMs);
-    found.violations.push({
-      kind: "stalled-chain",
-      cause,
-      text: `${cause}: ${text}`,
-      atMs,
-      proof: lastHeights(run, untilMs),
-    });
-    return true;
-  };
-
-  if (demand?.isCertain && isTooLong(lastMs, demand.untilMs) && isAnswering(run))
-    return addHalt(lastMs, demand.untilMs, `although ${demand.text}`) ? never : demand.untilMs;
-  const haltedAtMs = timesMs.findLast((atMs) => atMs <= releasedMs) ?? measureFromMs;
-  const outlastsLoad = releasedMs >= measureFromMs + run.spec.phases.measureMs;
-  if (recoverMs !== undefined && releases.length > 0 && resumedMs !== undefined && isTooLong(haltedAtMs, resumedMs))
-    addHalt(haltedAtMs, resumedMs, `and \`recover\` allows ${formatTenths(recoverMs)}`);
-  else if (outlastsLoad && (demand !== undefined || resumedMs === undefined))
+  if (demand?.isCertain && isTooLong(lastMs, demand.untilMs) && isAnswering(run)) {
+    const cause = `the ${terms.chain} halted at ${terms.height} ${finals.at(lastMs)}`;
+    const halt = { fromMs: lastMs, untilMs: demand.untilMs, cause, detail: `although ${demand.text}` };
+    return reportHalt(run, end, halt, limits, found) ? never : demand.untilMs;
+  }
+  const haltedMs = timesMs.findLast((atMs) => atMs <= end.releasedMs) ?? measureFromMs;
+  const resumedMs = timesMs.find((atMs) => atMs > end.releasedMs);
+  const outlastsLoad = end.releasedMs >= measureFromMs + run.spec.phases.measureMs;
+  if (recoverMs !== undefined && end.hasFaults && resumedMs !== undefined && isTooLong(haltedMs, resumedMs)) {
+    const cause = `the ${terms.chain} recovered too late`;
+    const detail = `and \`recover\` allows ${formatTenths(recoverMs)}`;
+    reportHalt(run, end, { fromMs: haltedMs, untilMs: resumedMs, cause, detail }, limits, found);
+  } else if (outlastsLoad && (demand !== undefined || resumedMs === undefined)) {
     found.notChecked.recovery = "a fault lasted until the end of the load";
-  else if (demand !== undefined) {
+  } else if (demand !== undefined) {
     const silence = `${terms.noProgress} in the last ${formatTenths(demand.untilMs - lastMs)}, although ${demand.text}`;
     const why = isAnswering(run) ? "that is too little to prove a halt" : "the members that were ahead did not answer";
     found.unknown.push({ text: `${silence}; ${why}.`, fix: fixes.halt, property: "recovery" });
-  } else if (resumedMs === undefined)
-    found.notChecked.recovery = `the load sent no ${terms.transactions}${releases.length > 0 ? " after the last fault" : ""}`;
-  else {
-    const first =
-      releases.length > 0 ? `${terms.progress} ${formatTenths(resumedMs - releasedMs)} after the last fault; ` : "";
+  } else if (resumedMs === undefined) {
+    found.notChecked.recovery = `the load sent no ${terms.transactions}${end.hasFaults ? " after the last fault" : ""}`;
+  } else {
+    const first = `${terms.progress} ${formatTenths(resumedMs - end.releasedMs)} after the last fault; `;
     const growth = `${terms.finalHeight} ${finals.at(never)} at ${timeOf(run, timesMs.at(-1) ?? lastMs)}`;
-    found.held.recovery = `${first}the ${terms.chain} reached ${growth}`;
+    found.held.recovery = `${end.hasFaults ? first : ""}the ${terms.chain} reached ${growth}`;
   }
   return demand?.untilMs;
+}
+
+function faultsEndOf({ faults, measureFromMs }: ChainRun): FaultsEnd {
+  const releases = releasesOf(faults);
+  const releasedMs = Math.max(measureFromMs, ...releases);
+  const readyMs = Math.max(releasedMs, ...faults.flatMap((fault) => endOfFault(fault) ?? []));
+  return { hasFaults: releases.length > 0, releasedMs, readyMs };
+}
+
+/**
+ * Returns the time at which a halt becomes a violation. Consensus protocols double their timeouts while they lack a quorum, so a halt
+ * may take twice its length to end.
+ */
+function deadlineOf(run: ChainRun, { readyMs }: FaultsEnd, haltedMs: number, recoverMs: number | undefined): number {
+  const { intervalsMs } = run.finals;
+  const factor = run.settings.depth > 0 ? haltIntervals.byDepth : haltIntervals.usual;
+  const usualMs = intervalsMs.length > 0 ? factor * median(intervalsMs) : recoverMs === undefined ? never : 0;
+  return Math.max(haltedMs, readyMs) + Math.max(recoverMs ?? shortestHaltMs, usualMs, 2 * (readyMs - haltedMs));
+}
+
+/**
+ * Adds a halt to the findings: as a doubt if the machine may have caused it, and otherwise as a violation.
+ *
+ * @returns true if the halt is a violation
+ */
+function reportHalt(run: ChainRun, end: FaultsEnd, halt: Halt, limits: RecoveryLimits, found: Findings): boolean {
+  const { untilMs, cause } = halt;
+  const fromMs = Math.max(halt.fromMs, end.readyMs);
+  const after = end.hasFaults && halt.fromMs <= end.readyMs ? " after the last fault" : "";
+  const text = `${run.terms.noProgress} for ${formatTenths(untilMs - fromMs)}${after}, ${halt.detail}`;
+  if (limits.wasShortOfCpu(fromMs, untilMs)) {
+    found.unknown.push({ text: `${text}, but CPU was short.`, fix: fixes.again, property: "recovery", machine: true });
+    return false;
+  }
+  const members = run.timelines.map((timeline, place) => ({
+    pod: run.spec.endpoints[place]?.pod ?? "",
+    timeline,
+    measure: "final" as const,
+  }));
+  found.violations.push({
+    kind: "stalled-chain",
+    cause,
+    text: `${cause}: ${text}`,
+    atMs: Math.round(halt.fromMs - run.measureFromMs),
+    proof: heightTable(run, "The members during the halt", members, untilMs - 1),
+  });
+  return true;
 }
 
 /** A chain without empty blocks stands still when it is idle, so a halt shows only in what was waiting. */
@@ -126,17 +166,4 @@ function demandAfter(run: ChainRun, lastMs: number, transactions: TransactionLoo
 function isAnswering({ timelines, finals }: ChainRun): boolean {
   const answering = timelines.map((timeline) => timeline.at()).filter(({ state }) => state === "ok");
   return answering.length === timelines.length || answering.some(({ final }) => final >= finals.at(never));
-}
-
-function lastHeights(run: ChainRun, untilMs: number) {
-  const rows = run.spec.endpoints.slice(0, 10).map(({ pod }, place) => {
-    const { head = -1, final = -1, atMs = 0, problem = "" } = run.timelines[place]?.at(untilMs - 1) ?? {};
-    return [
-      pod,
-      ...[head, final].map((height) => (height < 0 ? "–" : String(height))),
-      timeOf(run, atMs),
-      problem || "–",
-    ];
-  });
-  return { caption: "The members during the halt", heads: ["member", "head:", "final:", "since:", "error"], rows };
 }

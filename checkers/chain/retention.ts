@@ -70,6 +70,11 @@ function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly Membe
     );
     return;
   }
+  const deepReorg = describeDeepReorg(run);
+  if (deepReorg !== undefined) {
+    doubt(deepReorg, fixes.again);
+    return;
+  }
   if (all.rows === undefined && blocks.heights.length > 0) {
     found.held.retention = `${count} did not change while the members were watched`; // older recorders logged no repeated reads
     return;
@@ -88,6 +93,16 @@ function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly Membe
     const again = run.settings.isLog ? "all" : formatCount(reads.heights.size);
     found.held.retention = `${count} did not change; ${again} were read again after the load, at ${plural(asked.length, "member")}`;
   }
+}
+
+/** With finality by depth, a member can replace final blocks before they have been read as final. Only the reorg shows that. */
+function describeDeepReorg(run: ChainRun): string | undefined {
+  const { depth } = run.settings;
+  const { data } = run.all.chain_reorgs;
+  const row = depth > 0 ? data.depth.findIndex((replaced) => replaced > depth) : -1;
+  if (row < 0) return undefined;
+  const reorg = `${podOf(run, data.member[row] ?? -1)} replaced ${data.depth[row]} blocks from height ${data.height[row]} on`;
+  return `${reorg}, more than the depth of ${depth} allows, but none of them had been read as final.`;
 }
 
 /** Returns the final heights that were read after the load, and the members that returned their latest final block or a later final one. */

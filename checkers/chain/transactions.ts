@@ -140,15 +140,18 @@ function judgeUniqueness(run: ChainRun, { duplicates, final }: TransactionLookup
  *
  * @returns a clause that counts them
  */
-export function reportReversals(run: ChainRun, { reversals }: TransactionLookup, found: Findings): string[] {
+export function reportReversals(run: ChainRun, lookup: TransactionLookup, found: Findings): string[] {
+  const { reversals } = lookup;
   if (reversals.length === 0 || run.settings.isLog) return [];
   const isBack = ({ newHeight, isIncluded }: (typeof reversals)[number]) => newHeight !== undefined || isIncluded;
   const back = reversals.filter(isBack).length;
+  const undecided = new Set(lookup.outstanding.filter(({ state }) => state === "undecided").map(({ id }) => id));
+  const unknown = reversals.filter((one) => !isBack(one) && undecided.has(one.id)).length;
   const rows = reversals
     .toSorted((one, other) => Number(isBack(one)) - Number(isBack(other)) || one.height - other.height)
     .slice(0, mostExamples)
     .map(({ id, height, newHeight, isIncluded }) => {
-      const pending = isIncluded ? "in a block that is not final yet" : "no";
+      const pending = isIncluded ? "in a block that is not final yet" : undecided.has(id) ? "unknown" : "no";
       return [id, String(height), newHeight === undefined ? pending : `at height ${newHeight}`];
     });
   const text = `${counted(run, reversals.length, "confirmed ")} ${reversals.length === 1 ? "was" : "were"} reversed`;
@@ -158,5 +161,8 @@ export function reportReversals(run: ChainRun, { reversals }: TransactionLookup,
     heads: ["reversed transaction", "was final at height:", "included again"],
     rows,
   });
-  return [`${text}, and ${fate} of them ${back === 1 && fate !== "all" ? "was" : "were"} included again`];
+  const verb = back === 1 && fate !== "all" ? "was" : "were";
+  return [
+    `${text}, and ${fate} of them ${verb} ${unknown > 0 ? "found again in the blocks that were read" : "included again"}`,
+  ];
 }

@@ -178,6 +178,23 @@ function visibleAtMs(shape: Shape, branch: Branch, index: number): number {
   return ms + 1_200;
 }
 
+/** Splits a chain in two. A fork among blocks that never become final is no defect, so the split comes earlier if the load ends too soon. */
+function forkAt(
+  shape: Shape,
+  branches: Branches,
+  main: Branch,
+  atMs: number,
+  sharesSlots: boolean,
+): { side: Branch; rest: Branch; visibleMs: number } {
+  const prefix = main.slice(0, countAt(main, atMs));
+  const isLate = (slot: number) => beginMs + slot * shape.slotMs > atMs + 4_000;
+  const side = branches.grow("side", prefix, atMs, undefined, (slot) => sharesSlots || slot % 2 === 0);
+  const rest = branches.grow("rest", prefix, atMs, undefined, (slot) => sharesSlots || slot % 2 === 1 || isLate(slot));
+  const visibleMs = visibleAtMs(shape, side, prefix.length);
+  const isTooLate = visibleMs >= horizonMs && atMs > 0;
+  return isTooLate ? forkAt(shape, branches, main, atMs - 1_000, sharesSlots) : { side, rest, visibleMs };
+}
+
 function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simulation {
   const { between, oneOf } = randomOf(seed + 13);
   const branches = new Branches(shape, seed);
@@ -197,16 +214,8 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
   if (defect === "fork" || defect === "healed fork") {
     // With empty heights, each side can have blocks only in its own slots, so that no height has two blocks.
     const sharesSlots = shape.emptyHeights === undefined || oneOf(true, false);
-    const side = branches.grow("side", prefix, atMs, undefined, (slot) => sharesSlots || slot % 2 === 0);
-    const splitMs = (slot: number) => beginMs + slot * shape.slotMs - atMs;
-    const rest = branches.grow(
-      "rest",
-      prefix,
-      atMs,
-      undefined,
-      (slot) => sharesSlots || slot % 2 === 1 || splitMs(slot) > 4_000,
-    );
-    const healsMs = defect === "fork" ? horizonMs : visibleAtMs(shape, side, prefix.length) + between(0, 1_000);
+    const { side, rest, visibleMs } = forkAt(shape, branches, main, atMs, sharesSlots);
+    const healsMs = defect === "fork" ? horizonMs : visibleMs + between(0, 1_000);
     return {
       view: (member, ms) => viewOf(member === victim && ms < healsMs ? side : rest, member, ms),
       isAcknowledged: always,

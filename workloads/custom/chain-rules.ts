@@ -77,8 +77,9 @@ async function submit(operation: Operation, transaction: string, send: Send): Pr
 class NodeChain {
   readonly #reader: BlockReader;
   readonly #node: Endpoint;
-  /** The last error for a block. Any other error takes precedence over "no block". */
+  /** The error for the highest block, because lower ones may have been pruned. Any other error takes precedence over "no block". */
   #problem: Error | undefined;
+  #problemHeight = 0;
 
   constructor(reader: BlockReader, node: Endpoint) {
     this.#reader = reader;
@@ -154,8 +155,11 @@ class NodeChain {
       return await this.#reader.block(this.#node, height);
     } catch (error) {
       if (!(error instanceof UnreadableAnswer)) throw error;
-      const isWeaker = error instanceof NoBlock && this.#problem !== undefined;
-      if (!isWeaker) this.#problem = new Error(`height ${height}: ${error.message}`);
+      const isEmpty = error instanceof NoBlock;
+      if (isEmpty ? this.#problem === undefined : height >= this.#problemHeight) {
+        this.#problem = new Error(`height ${height}: ${error.message}`);
+        if (!isEmpty) this.#problemHeight = height;
+      }
       return undefined;
     }
   }

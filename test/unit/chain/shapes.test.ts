@@ -29,6 +29,16 @@ test(`of ${combinations} combinations of shapes and defects, no defect passes an
   expect(counts.soundPassed / counts.sound).toBeGreaterThanOrEqual(0.85);
 }, 3_600_000);
 
+test("a reorg below the depth of finality prevents a pass, also if the replaced blocks were not yet read as final", async () => {
+  const { verdict, texts } = await judgeShape(randomShape(362), "healed fork", 362);
+  expect(verdict).toBe("invalid");
+  expect(texts.retention).toMatch(/replaced \d\d blocks from height \d+ on, more than the depth of 1 allows/);
+});
+
+test("the first empty height of a chain does not count as a confirmation", async () => {
+  expect((await judgeShape(randomShape(1_512), undefined, 1_512)).verdict).toBe("pass");
+});
+
 describe("heights without a block", () => {
   const slots = { ...plainShape, emptyHeights: "absent" } as const;
 
