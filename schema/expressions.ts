@@ -6,13 +6,14 @@ import { parseExactJson } from "./exact-numbers.ts";
 import { yamlText } from "./fix-text.ts";
 import { Sample } from "./fixes.ts";
 import { plainText } from "./plain-text.ts";
+import { suggestionFor } from "./suggestion.ts";
 
 /** Values that an expression or a text may use, by name; numbers are whole ones. */
 export type Variables = Readonly<Record<string, unknown>>;
 
 /** What else than expressions stands in the braces of a language's texts. */
 interface Braces {
-  /** Texts for names that have a value only later, such as `name` for `{name}`. */
+  /** The texts that replace a variable which stands alone in braces, such as `{name}`, if its value is known only later. */
   readonly later?: Readonly<Record<string, string>>;
   /** Texts are for programs, which have variables of their own: `${HOME}` is left to them. */
   readonly forPrograms?: boolean;
@@ -85,8 +86,9 @@ export class Language {
     const expression = this.#parse(text);
     const { valid, type: found, error } = expression.check();
     if (!valid) {
-      const alone = Object.keys(this.braces.later ?? {}).map((name) => `{${name}}`);
-      throw new Error(`${firstLine(error)} (available here: ${[...this.names, ...alone].join(", ")})`);
+      const [, unknown] = /^Unknown variable: (\w+)/.exec(firstLine(error)) ?? [];
+      const suggestion = unknown === undefined ? "" : suggestionFor(unknown, this.names);
+      throw new Error(`${firstLine(error)}${suggestion} (available here: ${this.names.join(", ")})`);
     }
     if (![...types, "dyn"].includes(String(found).replace(/<.*/, "")))
       throw new Error(`it returns a ${found}, not a ${types[0]}`);
@@ -192,7 +194,7 @@ function isOwn(text: string, place: number, { braces, names }: Language): boolea
   if (braces.forPrograms !== true || text[place - 1] !== "$") return false;
   shellVariable.lastIndex = place;
   const [, name] = shellVariable.exec(text) ?? [];
-  return name !== undefined && !names.includes(name) && !Object.hasOwn(braces.later ?? {}, name);
+  return name !== undefined && !names.includes(name);
 }
 
 function lonelyBrace(text: string, place: number): TemplateError {

@@ -185,6 +185,18 @@ export function restrictedOperations(name: string, system: MeasuredSystem): read
   return metric?.checker?.judgedOperations?.(metric, system) ?? entryOf(judged, name);
 }
 
+/** Returns the names that {@link metricForms} stands for, without those of single members. */
+export function metricNames(system: MeasuredSystem): string[] {
+  const expand = (form: string): string[] => {
+    const [choice, alternatives = ""] = /<([^>]*)>/.exec(form) ?? [];
+    if (choice === undefined) return [form];
+    const words = alternatives === "transaction" ? system.operations : alternatives.split("|");
+    return words.flatMap((word) => expand(form.replace(choice, word)));
+  };
+  const names = metricForms(system).flatMap((form) => expand(form.replace(/\[.*/, "")));
+  return [...new Set(names)].filter((name) => parseMetric(name, system) !== undefined);
+}
+
 /** Returns the short forms of all metrics that a system can have, for messages. */
 export function metricForms(system: MeasuredSystem): string[] {
   const { operations } = system;

@@ -2,14 +2,14 @@ import type { ExperimentOf } from "../../schema/experiment.ts";
 import { compileTemplate } from "../../schema/expressions.ts";
 import type { Endpoint } from "../../schema/run.ts";
 import { podCount } from "../../schema/systems/custom.ts";
-import { madeImage, type PodSection, podLanguage, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
+import { madeImage, type PodSection, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import { setupLanguage } from "../../schema/systems/custom-setup.ts";
 import { validatorsIn } from "../../schema/systems/custom-twins.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { validatorFields } from "../../schema/validators.ts";
-import { ConfigError } from "../kubernetes/config-error.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
+import { fillPodTexts, type PlannedPod, type PodTexts } from "./pod-texts.ts";
 import { commonVariables, setupInputs } from "./setup-plan.ts";
 
 export type Section = ExperimentOf<"custom">["network"];
@@ -17,21 +17,11 @@ export type Section = ExperimentOf<"custom">["network"];
 /** The group that answers operations. */
 export const memberGroup = "member";
 
-const mostArgumentBytes = 128 * 1024;
-
-/** A pod as texts of the experiment know it. */
-interface PlannedPod {
-  readonly name: string;
-  readonly host: string;
-  readonly ordinal: string;
-}
-
 /** A group of pods that are alike: a StatefulSet and its Service. */
-export interface GroupPlan extends Omit<PodSection, "volume" | "env" | "ports"> {
+export interface GroupPlan extends Omit<PodSection, "volume" | "ports" | keyof PodTexts>, PodTexts {
   /** TCP ports by name. */
   readonly ports: Readonly<Record<string, number>>;
   readonly udpPorts: Readonly<Record<string, number>>;
-  readonly env: Readonly<Record<string, Exclude<PodSection["env"][string], null>>>;
   readonly group: string;
   /** Name of the StatefulSet and the Service. */
   readonly set: string;
@@ -71,19 +61,6 @@ export function planGroups(network: Section, namespace: string, images: (name: s
   const variables = podListsOf(places, network);
   return places.map(({ section, ...place }) => {
     const owner = place.group === memberGroup ? "network" : `network.groups.${place.group}`;
-    const fill = (text: string, field: string): string => {
-      const filled = compileTemplate(text, podLanguage)(variables);
-      const bytes = Buffer.byteLength(filled);
-      if (bytes < mostArgumentBytes) return filled;
-      const rule = `it expands to ${bytes} bytes, and Linux starts no program with an argument or variable of 128 KiB or more.`;
-      throw new ConfigError(
-        "network",
-        `${owner}.${field}`,
-        text,
-        rule,
-        "List fewer members, or have the program build the list.",
-      );
-    };
     const image = section.image ?? network.image;
     return {
       ...section,
@@ -91,13 +68,7 @@ export function planGroups(network: Section, namespace: string, images: (name: s
       image: typeof image === "string" ? image : images(madeImage(image)),
       ports: portsFor("TCP", section.ports),
       udpPorts: portsFor("UDP", section.ports),
-      command: section.command?.map((text, index) => fill(text, `command[${index}]`)),
-      args: section.args?.map((text, index) => fill(text, `args[${index}]`)),
-      env: Object.fromEntries(
-        Object.entries(section.env).flatMap(([name, value]) =>
-          value === null ? [] : [[name, typeof value === "string" ? fill(value, `env.${name}`) : value]],
-        ),
-      ),
+      ...fillPodTexts(section, owner, place.pods, variables),
       volume: section.volume && { path: section.volume.path, size: formatBytes(section.volume.storage) },
     };
   });

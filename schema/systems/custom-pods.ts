@@ -16,10 +16,13 @@ export const podLists = {
   groups: "map<string, list<map<string, string>>>",
 };
 
-export const podLanguage = new Language(podLists, {
-  later: Object.fromEntries(Object.entries(podVariables).map(([name, variable]) => [name, `$(${variable})`])),
-  forPrograms: true,
-});
+export const podLanguage = new Language(
+  { ...podLists, name: "string", host: "string", ordinal: "string" },
+  {
+    later: Object.fromEntries(Object.entries(podVariables).map(([name, variable]) => [name, `$(${variable})`])),
+    forPrograms: true,
+  },
+);
 
 const podText = templateField(podLanguage);
 

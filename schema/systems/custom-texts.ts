@@ -13,7 +13,7 @@ interface ProgramText {
 
 /** `{{ GetInterfaceIP "eth0" }}`, as templates of Go, Jinja and others have it; `{{a: 1}}` and `{{ echo a; }}` are none. */
 const template = /(?<![{$])\{\{(?!\s*\w+\s*:(?!=))(-?\s*[.$(A-Za-z][^{};]*)\}\}(?!\})/g;
-const ownNames = [...podLanguage.names, ...Object.keys(podLanguage.braces.later ?? {})].join("|");
+const ownNames = podLanguage.names.join("|");
 /** `${name}`, which a shell would take for a variable of its own. */
 const ownValue = new RegExp(`(?<!\\$)\\$\\{((?:${ownNames})\\b[^{}]*)\\}`, "g");
 /** A variable that a shell or docker compose would fill in. */

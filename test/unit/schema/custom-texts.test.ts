@@ -1,7 +1,8 @@
+import { execFileSync } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
 import { planGroups } from "../../../components/custom/custom-plan.ts";
 import { InputError } from "../../../schema/errors.ts";
@@ -172,4 +173,65 @@ test("braces that are neither are refused with the way to write them", () => {
       expect(argument(meant, field).got).toBe(text);
     }
   }
+});
+
+describe("texts that are computed from the pod's own values", () => {
+  const others = "{members.filter(m, m.ordinal != ordinal).map(m, m.name).join(',')}";
+
+  /** Runs the members' command as the kubelet would for one pod, and returns its output. */
+  function outputOf(fields: object, ordinal: number): string {
+    const { command = [], env } = givenBy(read(stringify(fields, { lineWidth: 0 })));
+    const [program = "", ...words] = command.map((word) => word.replaceAll("$$", "$"));
+    const variables = {
+      ...env,
+      PATH: process.env.PATH,
+      ORRERY_ORDINAL: String(ordinal),
+      ORRERY_POD: `member-${ordinal}`,
+    };
+    return execFileSync(program, words, { env: variables as NodeJS.ProcessEnv, encoding: "utf8" });
+  }
+
+  test("each pod gets the list of the others, in arguments and in variables", () => {
+    const fields = { command: ["sh", "-c", 'echo "$0 $PEERS"'], args: [`--peers=${others}`], env: { PEERS: others } };
+    expect(outputOf(fields, 0)).toBe("--peers=member-1,member-2 member-1,member-2\n");
+    expect(outputOf(fields, 1)).toBe("--peers=member-0,member-2 member-0,member-2\n");
+  });
+
+  test("all other words reach the program as they would without the shell", () => {
+    const args = ["{int(ordinal) + 1}", "", "it's $HOME `id` *\\", "$$(ID)", "$(ID)-$(NONE)-$(QUOTE)", "{name}"];
+    const env = { ID: "{int(ordinal) * 10}", QUOTE: "'; exit 1" };
+    expect(outputOf({ command: ["printf", "[%s]"], args, env }, 2)).toBe(
+      "[3][][it's $HOME `id` *\\][$(ID)][20-$(NONE)-'; exit 1][member-2]",
+    );
+  });
+
+  test("a variable of a comprehension can have the name of a pod's value", () => {
+    expect(argument("{members.map(host, host.ordinal).join('')}").got).toBe("012");
+  });
+
+  test.each([
+    [{ args: [others] }, /network\.args\[0\] = .*Set network\.command to the image's entrypoint/],
+    [{ command: ["{members[int(ordinal) + 1].host}"] }, /network\.command\[0\] = .*cannot be evaluated for member-2/],
+    [{ command: ["node", others], replicas: 200 }, /values for all 200 pods take 128 KiB or more/],
+  ])("%j is refused", (fields, message) => {
+    expect(() => givenBy(read(stringify(fields, { lineWidth: 0 })))).toThrow(message);
+  });
+});
+
+test.each([
+  ["{ordinl}", 'Unknown variable: ordinl (did you mean "ordinal"?)'],
+  ["{memebrs[0].host}", 'Unknown variable: memebrs (did you mean "members"?)'],
+  ["{balance}", "Unknown variable: balance (available here"],
+])("the misspelled placeholder %s gets a suggestion if a name is close", (text, message) => {
+  expect(argument(text).said).toContain(message);
+});
+
+test.each([
+  ["sucess_ratio", ' (did you mean "success_ratio"?)'],
+  ["get.latncy.p99", ' (did you mean "get.latency.p99"?)'],
+  ["throughput", ", only "],
+])("the misspelled metric %s gets a suggestion if a name is close", (metric, message) => {
+  expect(() => read("replicas: 3", `objectives: [{metric: ${metric}, min: 0}]\n`)).toThrow(
+    `no metric "${metric}"${message}`,
+  );
 });

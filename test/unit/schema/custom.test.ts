@@ -40,8 +40,8 @@ test("mistakes in expressions, texts and names are told all at once, with their 
   );
   expect(problems.split("\n")).toHaveLength(5);
   for (const part of [
-    /etcd\.yaml:12 network\.command\[1\]: .*Unknown variable: names \(available here: members/,
-    /etcd\.yaml:22 network\.role\.id: .*Unknown variable: header \(available here: status, body, json/,
+    /etcd\.yaml:12 network\.command\[1\]: .*Unknown variable: names \(did you mean "name"\?\) \(available here: members/,
+    /etcd\.yaml:22 network\.role\.id: .*Unknown variable: header .*\(available here: status, body, json/,
     /etcd\.yaml:24 network\.operations\.put: .*\{value\} is not available in a request that writes/,
     /etcd\.yaml:32 network\.operations\.get\.absent: .*not a valid CEL expression: .*got EOF/,
     /etcd\.yaml:34 workload\.operations\.fetch: unknown key "fetch"\. Write one of put, get, or/,

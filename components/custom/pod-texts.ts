@@ -1,0 +1,146 @@
+import { messageOf } from "../../schema/errors.ts";
+import { compileTemplate, type Variables } from "../../schema/expressions.ts";
+import { type PodSection, podLanguage, podVariables } from "../../schema/systems/custom-pods.ts";
+import { ConfigError } from "../kubernetes/config-error.ts";
+
+/** Linux starts no program with a longer argument or variable. */
+const mostArgumentBytes = 128 * 1024;
+
+/** A pod, as the texts of an experiment refer to it. */
+export interface PlannedPod {
+  readonly name: string;
+  readonly host: string;
+  readonly ordinal: string;
+}
+
+/** The command, arguments and variables of a group's pod template. */
+export interface PodTexts extends Pick<PodSection, "command" | "args"> {
+  readonly env: Readonly<Record<string, Exclude<PodSection["env"][string], null>>>;
+}
+
+/** The text of all pods, or one text for each pod. */
+type Filled = string | readonly string[];
+
+/** An escaped `$`, or a reference to a variable, which the kubelet expands. */
+const kubeletSyntax = /(\$\$|\$\([^)]*\))/;
+
+/**
+ * Replaces the placeholders in a group's texts. All pods of a StatefulSet have one template, and the kubelet only inserts variables.
+ * If an expression uses the pod's own name, host or ordinal, a shell script therefore selects the pod's texts and starts the command.
+ *
+ * @param owner The path of the section, for errors
+ * @param lists The pods of all groups
+ * @throws ConfigError if an expression cannot be evaluated, or if the result cannot be passed to the program
+ */
+export function fillPodTexts(
+  section: Pick<PodSection, "command" | "args" | "env">,
+  owner: string,
+  pods: readonly PlannedPod[],
+  lists: Variables,
+): PodTexts {
+  const env: Record<string, PodTexts["env"][string]> = {};
+  const ownEnv = new Map<string, readonly string[]>();
+  let firstOwn: { readonly path: string; readonly text: string } | undefined;
+  const fill = (text: string, field: string): Filled => {
+    const path = `${owner}.${field}`;
+    const filled = evaluate(text, path, pods, lists);
+    if (typeof filled !== "string") {
+      firstOwn ??= { path, text };
+      return filled;
+    }
+    return referencesOf(filled).some((name) => ownEnv.has(name)) ? pods.map(() => filled) : filled;
+  };
+  for (const [name, value] of Object.entries(section.env)) {
+    const filled = typeof value === "string" ? fill(value, `env.${name}`) : value;
+    if (Array.isArray(filled)) ownEnv.set(name, filled);
+    else if (filled !== null) env[name] = filled as PodTexts["env"][string];
+  }
+  const command = section.command?.map((text, index) => fill(text, `command[${index}]`));
+  const args = section.args?.map((text, index) => fill(text, `args[${index}]`));
+  if (firstOwn === undefined) return { command: command?.map(String), args: args?.map(String), env };
+
+  const { path, text } = firstOwn;
+  if (command === undefined) {
+    const rule =
+      "its value differs between pods, so a shell must start the program, and the image's entrypoint is not known.";
+    throw new ConfigError("network", path, text, rule, `Set ${owner}.command to the image's entrypoint.`);
+  }
+  const variables = new Set([...Object.values(podVariables), ...Object.keys(env), ...ownEnv.keys()]);
+  const script = startScript(pods, ownEnv, [...command, ...(args ?? [])], variables);
+  if (Buffer.byteLength(script) >= mostArgumentBytes) {
+    const rule = `its values for all ${pods.length} pods take 128 KiB or more, which is the limit for texts that differ between pods.`;
+    throw new ConfigError(
+      "network",
+      path,
+      text,
+      rule,
+      "Pass the same list to all pods, and let each program skip itself.",
+    );
+  }
+  return { command: ["sh", "-c", script.replaceAll("$", () => "$$")], args: undefined, env };
+}
+
+/** Evaluates a text once, or for each pod if it uses the pod's own variables. */
+function evaluate(text: string, path: string, pods: readonly PlannedPod[], lists: Variables): Filled {
+  const template = compileTemplate(text, podLanguage);
+  let isOwn = false;
+  const textOf = (pod: Partial<PlannedPod> = {}): string => {
+    const variables = { ...lists };
+    for (const name of ["name", "host", "ordinal"] as const) {
+      const get = () => {
+        isOwn = true;
+        return pod[name] ?? "0";
+      };
+      Object.defineProperty(variables, name, { get, enumerable: true });
+    }
+    try {
+      return requireShort(template(variables), text, path);
+    } catch (error) {
+      if (error instanceof ConfigError) throw error;
+      const rule = `it cannot be evaluated${isOwn ? ` for ${pod.name}` : ""}: ${messageOf(error).split("\n")[0]}.`;
+      throw new ConfigError("network", path, text, rule, "Each pod has the strings name, host and ordinal.");
+    }
+  };
+  const first = textOf(pods[0]);
+  return isOwn ? pods.map((pod) => textOf(pod)) : first;
+}
+
+function requireShort(filled: string, text: string, path: string): string {
+  const bytes = Buffer.byteLength(filled);
+  if (bytes < mostArgumentBytes) return filled;
+  const rule = `it expands to ${bytes} bytes, and Linux starts no program with an argument or variable of 128 KiB or more.`;
+  throw new ConfigError("network", path, text, rule, "List fewer members, or have the program build the list.");
+}
+
+const referencesOf = (text: string): string[] =>
+  text.split(kubeletSyntax).flatMap((part) => /^\$\((.*)\)$/.exec(part)?.[1] ?? []);
+
+/** Returns a script that sets the variables and words of its pod, and replaces itself with the command. */
+function startScript(
+  pods: readonly PlannedPod[],
+  env: ReadonlyMap<string, readonly string[]>,
+  words: readonly Filled[],
+  variables: ReadonlySet<string>,
+): string {
+  const quote = (text = "") => shellWord(text, variables);
+  const branches = pods.map(({ ordinal }, place) => {
+    const exports = [...env].map(([name, texts]) => `export ${name}=${quote(texts[place])}; `);
+    const own = words.flatMap((word, index) =>
+      typeof word === "string" ? [] : `orrery_${index}=${quote(word[place])}; `,
+    );
+    return `${ordinal}) ${[...exports, ...own].join("")};;`;
+  });
+  const command = words.map((word, index) => (typeof word === "string" ? quote(word) : `"$orrery_${index}"`));
+  const unplanned = '*) echo "the experiment does not have this pod" >&2; exit 1;;';
+  return [`case $${podVariables.ordinal} in`, ...branches, unplanned, "esac", `exec ${command.join(" ")}`].join("\n");
+}
+
+/** Quotes a text for the shell, which then expands `$$` and references to these variables as the kubelet would. */
+function shellWord(text: string, variables: ReadonlySet<string>): string {
+  const parts = text.split(kubeletSyntax).flatMap((part) => {
+    const [name = ""] = referencesOf(part);
+    if (variables.has(name)) return `"$${name}"`;
+    return part === "" ? [] : `'${part === "$$" ? "$" : part.replaceAll("'", "'\\''")}'`;
+  });
+  return parts.join("") || "''";
+}
