@@ -51,6 +51,20 @@ function inheritSettings(command: Command): Command {
   return command;
 }
 
+/** Returns the arguments without a request for help that follows an unknown command, which would hide the error. */
+function withoutMisplacedHelp(argv: readonly string[]): string[] {
+  const words = argv.slice(2).filter((word, index) => !(word === "help" && index === 0));
+  let command = program;
+  for (const [index, word] of words.entries()) {
+    const isGroup = command.commands.length > 0 && command.registeredArguments.length === 0;
+    if (!isGroup || word.startsWith("-") || word === "help") break;
+    const known = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+    if (known === undefined) return [...argv.slice(0, 2), ...words.slice(0, index + 1)];
+    command = known;
+  }
+  return [...argv];
+}
+
 /** Warns about misspelled variables, which would be ignored. Variables for tests and pods are exempt. */
 function warnOfUnknownVariables(environment: NodeJS.ProcessEnv): void {
   const known = ["ORRERY_HOME", "ORRERY_CACHE", "ORRERY_OFFLINE", "ORRERY_BACKEND_URL"];
@@ -78,7 +92,7 @@ warnOfUnknownVariables(process.env);
 try {
   await addSystems();
   await addCommands();
-  await program.parseAsync();
+  await program.parseAsync(withoutMisplacedHelp(process.argv));
 } catch (thrown) {
   const error = fileError(thrown) ?? thrown;
   process.exitCode = exitCodeOf(error);

@@ -32,6 +32,8 @@ beforeAll(async () => {
 describe("bad input ends with exit code 3, one clear error and nothing made", () => {
   test.each<[string, () => Promise<string[]> | string[], RegExp]>([
     ["no command of that name", () => ["rnu"], /unknown command 'rnu'/],
+    ["help for an unknown command", () => ["rnu", "--help"], /unknown command 'rnu'\s+\(Did you mean run\?\)/],
+    ["help for an unknown subcommand", () => ["help", "local", "strat"], /unknown command 'strat'/],
     ["an unknown option", () => ["run", "examples/kv.yaml", "--fast"], /unknown option '--fast'/],
     ["no file", () => ["run", "nowhere.yaml"], /nowhere\.yaml: there is no such file/],
     [
