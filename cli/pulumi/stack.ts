@@ -10,6 +10,7 @@ import type { Console } from "../terminal/console.ts";
 import type { InterruptSignals } from "../terminal/interrupt.ts";
 import { restoreCheckpoint } from "./checkpoint.ts";
 import { accessIn, placeIn, withAccess } from "./deployed-place.ts";
+import { hasNeverSucceeded, hasUnreadyMembers, historySchema } from "./first-deployment.ts";
 import { beginDeletion, explainDeletion, hasUpgradedMembers, namespaceOn } from "./namespaces.ts";
 import { type PulumiSettings, runPulumi } from "./pulumi-command.ts";
 import { explain, failureText } from "./pulumi-errors.ts";
@@ -129,6 +130,11 @@ export class ExperimentStack {
     return found?.uid === namespace.uid && !found.isLeaving ? "deployed" : "lost";
   }
 
+  /** Returns true if the resources are left over from a first deployment that failed, so that the network has never served. */
+  async isLeftOver(): Promise<boolean> {
+    return hasUnreadyMembers((await this.#read()).deployment) && hasNeverSucceeded(await this.#history(100));
+  }
+
   /** Forgets what was deployed, without a look at any cluster. Configuration and root secret stay. */
   async forgetDeployed(signals: InterruptSignals): Promise<void> {
     const { deployment } = await this.#read();
@@ -223,10 +229,14 @@ export class ExperimentStack {
     return true;
   }
 
+  async #history(length: number) {
+    const text = await this.#pulumi(["stack", "history", "--json", "--page-size", String(length), "--page", "1"]);
+    return historySchema.parse(JSON.parse(text));
+  }
+
   /** True when the last command on the stack failed: it may have stopped in the middle of a deletion. */
   async #hasFailed(): Promise<boolean> {
-    const text = await this.#pulumi(["stack", "history", "--json", "--page-size", "1", "--page", "1"]);
-    const [last]: { readonly result: string }[] = JSON.parse(text) ?? [];
+    const [last] = await this.#history(1);
     return last !== undefined && last.result !== "succeeded";
   }
 

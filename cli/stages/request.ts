@@ -11,7 +11,7 @@ import type { PreparedTarget } from "./prepare/target.ts";
 export interface ReadyStack {
   readonly stack: ExperimentStack;
   readonly target: PreparedTarget;
-  /** The network was deployed before this command. */
+  /** The network was deployed before this command. A first deployment that failed does not count. */
   readonly wasDeployed: boolean;
 }
 

@@ -119,7 +119,8 @@ export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, 
   await requireSupportedChange(stack, loaded.experiment);
 
   await stack.configure({ ...(await programFiles(loaded)), ...target.config });
-  return { stack, target, wasDeployed: (await stack.presence(target.connection)) === "deployed" };
+  const wasDeployed = (await stack.presence(target.connection)) === "deployed" && !(await stack.isLeftOver());
+  return { stack, target, wasDeployed };
 }
 
 /** Deploy, load, collect and judge, with progress recorded in the run's journal. */

@@ -26,6 +26,21 @@ objectives:
   - {metric: lost_writes, max: 0}
 `;
 
+const webServers = `schema: orrery/v1
+name: ${name}
+network:
+  system: custom
+  image: {packages: [busybox]}
+  replicas: 2
+  cpu: 50m
+  command: [busybox, httpd, -f, -p, "8080", -h, /www]
+  files: {/www/index.html: hello}
+  ports: {http: 8080}
+  operations: {page: {get: /index.html}}
+workload: {operations: {page: 1}, arrival: {rate: 10/s}, phases: {warmup: 1s, measure: 3s}}
+objectives: [{metric: success_ratio, min: 0.9}]
+`;
+
 describe.skipIf(!cluster.available)("error recovery on the local cluster", () => {
   let folder: string;
   let env: NodeJS.ProcessEnv;
@@ -122,6 +137,18 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
 
     await removeStack(file, env);
     expect(await namespaces()).not.toContain(`orrery-${name}`);
+  });
+
+  test("`run --destroy` removes a network whose first deployment had failed", async () => {
+    const file = join(folder, "web.yaml");
+    await writeFile(file, webServers);
+    const failed = await orrery(["up", file, "--set", "network.command=[busybox, 'false']"], env);
+    expect(failed.code, failed.stderr).toBe(4);
+    expect(await namespaces()).toContain(`orrery-${name}`);
+
+    expectVerdict(await runExperiment([file, "--results", join(folder, "results"), "--destroy"], env), "pass");
+    expect(await namespaces()).not.toContain(`orrery-${name}`);
+    await removeStack(file, env);
   });
 
   test("a destroy that cannot reach the cluster costs nothing, by orrery or by pulumi", async () => {
