@@ -234,7 +234,9 @@ export interface DriverWorker extends Worker {
   hung(): number;
 }
 
-export interface BuiltInRecorder extends Omit<Recorder, "finish"> {
+export interface BuiltInRecorder extends Omit<Recorder, "afterLoad" | "finish"> {
+  /** @param extraMs The unused part of the cool-down, which extends the recorder's own limit for waiting */
+  afterLoad?(extraMs?: number): Promise<void>;
   /** Returns fields for the worker's progress report, about once a second. */
   progress?(): Partial<Progress>;
   finish(): Awaitable<BuiltInRecording>;

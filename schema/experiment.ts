@@ -24,9 +24,10 @@ const phasesSchema = z
       description: "Load that is judged; fault times are relative to its start.",
       examples: ["30s"],
     }),
-    cooldown: durationSchema({ max: "1h" })
-      .prefault("2s")
-      .meta({ description: "Maximum wait for outstanding responses after the last operation is sent." }),
+    cooldown: durationSchema({ max: "1h" }).prefault("2s").meta({
+      description:
+        "Longest wait between the load and the final checks. It ends early once all responses have arrived and the last fault has been over for 15 s; the checks can then use the rest. Custom checkers, and systems that measure after the load, always get all of it.",
+    }),
   })
   .meta({ description: "Phases of a run." });
 

@@ -12,6 +12,9 @@ export const joinLimitMs = barrierLimitMs + 30_000;
 
 /** After the load a worker reads back what was written, and then delivers its results. */
 export const readBackLimitMs = 30_000;
+
+/** A member may need this long after a fault until it serves reads again. */
+export const memberRecoveryMs = 15_000;
 export const deliveryLimitMs = 60_000;
 /** For the conductor, which waits for results after the load. */
 export const collectLimitMs = readBackLimitMs + deliveryLimitMs + 10_000;

@@ -36,6 +36,7 @@ class ChainRecorder implements BuiltInRecorder {
   #lastDueUs = 0;
   #lastFailedUs = 0;
   #waitFromUs = 0;
+  #waitUntilUs = Number.POSITIVE_INFINITY;
   #target = -1;
   /** The heights that every member must reach before the wait ends. */
   #goal: { readonly head: number; readonly final: number; readonly peak: number } | undefined;
@@ -70,10 +71,11 @@ class ChainRecorder implements BuiltInRecorder {
     };
   }
 
-  async afterLoad(): Promise<void> {
+  async afterLoad(extraMs = 0): Promise<void> {
     const { clock, stop } = this.#worker;
     const network = this.#network;
     this.#waitFromUs = clock.nowUs();
+    this.#waitUntilUs = this.#waitFromUs + (this.#settings.settleMs + extraMs) * 1000;
     // A log may have become shorter, and must then regain its entries.
     this.#target = this.#settings.isLog ? Math.max(network.peak, network.highest("final")) : network.highest("final");
     do await sleepUntil(clock, clock.nowUs() + network.intervalUs, stop);
@@ -120,7 +122,7 @@ class ChainRecorder implements BuiltInRecorder {
   }
 
   #isWaitOver(): boolean {
-    return this.#worker.clock.nowUs() >= this.#waitFromUs + this.#settings.settleMs * 1000;
+    return this.#worker.clock.nowUs() >= this.#waitUntilUs;
   }
 
   /** A log cannot regain an entry that was replaced, whereas a chain can include a transaction again after a fork has healed. */

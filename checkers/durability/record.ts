@@ -19,14 +19,14 @@ export function record({ spec, index, connector, stop, hung }: DriverWorker): Bu
   let durability: WorkerResult["durability"] = null;
   return {
     completed: (operation) => writes.completed(operation),
-    afterLoad: async () => {
+    afterLoad: async (extraMs = 0) => {
       if (hung() > 0) {
         // Such an operation may have written a value that the log does not contain.
         log("error", "operations never settled, so lost writes cannot be detected", { operations: hung() });
         return;
       }
       const startMs = performance.now();
-      const limitMs = stop.aborted ? stoppedLimitMs : readBackLimitMs;
+      const limitMs = stop.aborted ? stoppedLimitMs : readBackLimitMs + extraMs;
       const { result, reasons } = await checkDurability(writes, reader, {
         run: spec.run,
         random: seededRandom(spec.seed, index),

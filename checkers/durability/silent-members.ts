@@ -3,10 +3,8 @@ import { eachOperation } from "../../analysis/results/events.ts";
 import { faultTraits } from "../../schema/faults.ts";
 import { endOfFault } from "../../schema/run.ts";
 import type { Summary } from "../../schema/summary.ts";
+import { memberRecoveryMs } from "../../schema/time-limits.ts";
 import { honestMembers } from "../../schema/validators.ts";
-
-/** A member may need this long after a fault until it serves reads again. The read-back does not wait for it. */
-const recoveryMs = 15_000;
 
 interface SilentMembers {
   /** The members that answered for less than half of the keys that they were asked for. */
@@ -50,6 +48,6 @@ function mayBeDown({ conductor, spec, measureFromMs }: MeasuredRun, ordinal: num
   const readBackAtMs = measureFromMs + spec.phases.measureMs + spec.phases.cooldownMs;
   return conductor.faults.some((fault) => {
     const isAffected = fault.members.length === 0 || fault.members.some((member) => member.ordinal === ordinal);
-    return isAffected && (endOfFault(fault) ?? readBackAtMs) > readBackAtMs - recoveryMs;
+    return isAffected && (endOfFault(fault) ?? readBackAtMs) > readBackAtMs - memberRecoveryMs;
   });
 }

@@ -29,8 +29,10 @@ export async function startRecorders(checkers: readonly BuiltInChecker[], worker
       for (const recorder of recorders.values()) recorder.completed?.(operation, isMeasured);
     },
     progress: (): Partial<Progress> => Object.assign({}, ...[...recorders.values()].map((one) => one.progress?.())),
-    async afterLoad(): Promise<void> {
-      for (const recorder of recorders.values()) await recorder.afterLoad?.();
+    async afterLoad(unusedCooldownMs: number): Promise<void> {
+      const untilMs = worker.clock.nowUs() / 1000 + unusedCooldownMs;
+      for (const recorder of recorders.values())
+        await recorder.afterLoad?.(Math.max(0, untilMs - worker.clock.nowUs() / 1000));
     },
     async finish(): Promise<Required<Pick<BuiltInRecording, "result" | "files">>> {
       const [result, files, observations] = [{}, {}, {}];

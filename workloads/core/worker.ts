@@ -11,6 +11,7 @@ import { honestMembers } from "../../schema/validators.ts";
 import { type Clock, shiftedClock, sleepUntil, systemClock, wallLeadMs } from "./clock.ts";
 import { type ClockOffset, ConductorClient } from "./conductor-client.ts";
 import { type Connector, loadConnector } from "./connector.ts";
+import { coolDown } from "./cooldown.ts";
 import { watchCpuSupply } from "./cpu-supply.ts";
 import { EventLog } from "./events.ts";
 import { secretsIn } from "./failures.ts";
@@ -176,8 +177,15 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
   const own = { ...session.before, ...(await during) };
   const loadEndedUs = clock.nowUs();
   const clockReading = await readClockAgain(session);
-  await sleepUntil(clock, endUs + spec.phases.cooldownMs * 1000, session.stop);
-  await recorders.afterLoad();
+  const unusedMs = await coolDown({
+    spec,
+    clock,
+    stop,
+    limitUs: endUs + spec.phases.cooldownMs * 1000,
+    hasOwnMeasurements: connector.measureAfter !== undefined,
+    faults: () => session.conductor.faults(clockLimitMs),
+  });
+  await recorders.afterLoad(unusedMs);
   const faults = () => session.conductor.faults(deliveryLimitMs);
   Object.assign(own, await session.connector.measureAfter?.(session.stop, faults));
   const tables = (await session.connector.tables?.()) ?? {};
@@ -192,7 +200,7 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
     pod: task.pod,
     node: task.node,
     startAtMs: session.startAtMs,
-    phases: phasesOf(spec, session.stop.aborted ? (loadEndedUs - startUs) / 1000 : Number.POSITIVE_INFINITY),
+    phases: phasesOf(spec, unusedMs, session.stop.aborted ? (loadEndedUs - startUs) / 1000 : Number.POSITIVE_INFINITY),
     clock: clockReading,
     operations: recorder.finish(loadEndedUs),
     health: {
@@ -220,12 +228,12 @@ async function readClockAgain({ conductor, offset, wallLead, stop }: Session): P
 }
 
 /** The phases as planned, cut off where the worker was stopped. */
-function phasesOf(spec: RunSpec, stoppedMs: number): WorkerResult["phases"] {
+function phasesOf(spec: RunSpec, unusedCooldownMs: number, stoppedMs: number): WorkerResult["phases"] {
   const { warmupMs, measureMs, cooldownMs } = spec.phases;
   const bounds: [PhaseName, number, number][] = [
     ["warmup", 0, warmupMs],
     ["measure", warmupMs, warmupMs + measureMs],
-    ["cooldown", warmupMs + measureMs, warmupMs + measureMs + cooldownMs],
+    ["cooldown", warmupMs + measureMs, warmupMs + measureMs + Math.max(0, Math.round(cooldownMs - unusedCooldownMs))],
   ];
   return bounds
     .filter(([, startMs]) => startMs <= stoppedMs)
