@@ -271,7 +271,7 @@ function createRepositories({ name, settings, images, parent }: Scope): Record<s
     const repository = new Repository(
       `${name}-image-${image}`,
       {
-        name: `${settings.name}/${image}`,
+        name: `${settings.name}/${image.replaceAll("__", "/")}`, // older ECR clients reject consecutive separators
         imageTagMutability: "MUTABLE", // pods name digests, and another compiler makes other programs of the same sources
         imageScanningConfiguration: { scanOnPush: true },
         encryptionConfigurations: [{ encryptionType: "AES256" }],

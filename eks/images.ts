@@ -1,7 +1,14 @@
 import { Image } from "@pulumi/docker-build/image.js";
 import * as pulumi from "@pulumi/pulumi";
 import type { ContextList } from "../images/contexts.ts";
+import { type ImageSpec, images } from "../images/table.ts";
 import { architectureOf, type ClusterSettings } from "./settings.ts";
+
+/** Returns the names of the images that get a repository: the built-in images, and every image that has a build context. */
+export function repositoryNames(contexts: ContextList): string[] {
+  const builtIn = Object.entries<ImageSpec>(images).filter(([name, { internal }]) => !internal || name === "base");
+  return [...new Set([...builtIn.map(([name]) => name), ...contexts.map(({ name }) => name)])];
+}
 
 export interface PublishedImagesArgs {
   readonly settings: ClusterSettings;
@@ -36,7 +43,7 @@ export class PublishedImages extends pulumi.ComponentResource {
     const references: Record<string, pulumi.Output<string>> = {};
     for (const { name: image, tag, arch, base, compiles } of args.contexts) {
       if (compiles !== true && arch !== nodes) {
-        const fix = `write the build contexts on a machine with architecture ${nodes}, or choose other instance types`;
+        const fix = `write the build contexts with --platform linux/${nodes}, or choose other instance types`;
         throw new pulumi.RunError(`${name}: ${image} holds programs for ${arch}, and the nodes are ${nodes}; ${fix}`);
       }
       const repository = args.repositories[image];

@@ -3,12 +3,11 @@ import { Provider } from "@pulumi/aws/provider.js";
 import type { Region } from "@pulumi/aws/types/enums/index.js";
 import * as pulumi from "@pulumi/pulumi";
 import { readContexts } from "../images/contexts.ts";
-import { type ImageSpec, images as table } from "../images/table.ts";
 import { accountFacts } from "./account.ts";
 import { requireNoVolumes } from "./aws.ts";
 import { EksCluster } from "./cluster.ts";
 import { describeCost } from "./cost.ts";
-import { PublishedImages } from "./images.ts";
+import { PublishedImages, repositoryNames } from "./images.ts";
 import { EksNetwork } from "./network.ts";
 import { clusterSettingsSchema, tagsOf } from "./settings.ts";
 
@@ -24,19 +23,17 @@ const provider = new Provider("aws", {
   region: parsed.data.region as Region,
   defaultTags: { tags: tagsOf(parsed.data) }, // on everything that can carry tags
 });
-const specs: Readonly<Record<string, ImageSpec>> = table;
-const names = Object.keys(specs).filter((name) => specs[name]?.internal !== true || name === "base");
-const { name, region } = parsed.data;
+const { name, region, contexts: folder } = parsed.data;
+const contexts = folder === undefined ? [] : await readContexts(folder);
 const { zones, partition } = await accountFacts(parsed.data, { provider });
 const network = new EksNetwork("network", { region, zones }, { provider });
 const beforeDeletion = new pulumi.ResourceHook("no-volumes-left", () => requireNoVolumes(name, region));
 const cluster = new EksCluster(
   "cluster",
-  { settings: parsed.data, network, partition, images: names, beforeDeletion },
+  { settings: parsed.data, network, partition, images: repositoryNames(contexts), beforeDeletion },
   { provider },
 );
 
-const { contexts: folder } = parsed.data;
 const { repositories } = cluster;
 const published =
   folder === undefined
@@ -48,7 +45,7 @@ const published =
           repositories,
           login: getAuthorizationTokenOutput({}, { provider }),
           folder,
-          contexts: await readContexts(folder),
+          contexts,
         },
         { provider },
       );

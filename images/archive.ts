@@ -1,4 +1,5 @@
 import type { OrreryHome } from "../toolchain/home.ts";
+import type { Architecture } from "./architecture.ts";
 
 /** An image in a file, ready to be put into a cluster. */
 export interface ImageArchive {
@@ -13,6 +14,8 @@ export interface ImageArchive {
 /** Folders and hooks for making the parts of an image. */
 export interface ImageWork {
   readonly home: OrreryHome;
+  /** The architecture to build for, if it was requested. Only Docker builds for another one than this machine's. */
+  readonly architecture?: Architecture | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Is told of each package that a compiler begins with. */
   readonly onCompile?: (name: string) => void;

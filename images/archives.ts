@@ -6,6 +6,7 @@ import { exists, ifMissing } from "../toolchain/files.ts";
 import { type OrreryHome, requireDiskSpace } from "../toolchain/home.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { type Progress, runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
+import { type Architecture, hostArchitecture, nodeArchitecture } from "./architecture.ts";
 import type { ImageArchive, ImageWork } from "./archive.ts";
 import { buildFileOf, lastStageOf } from "./build-file.ts";
 import { hashContext } from "./folder.ts";
@@ -17,6 +18,8 @@ export interface BuiltImage extends ImageArchive {
   /** Its name in the table. */
   readonly name: ImageName;
 }
+
+export type BuildOptions = WorkOptions & Pick<ImageWork, "architecture">;
 
 /** Writes an image into the file `archive`, with the tools of this machine or Docker. */
 export type ImageBuilder = (image: BuiltImage, archive: string, work: ImageWork) => Promise<void>;
@@ -32,16 +35,17 @@ export async function ensureImages(
   home: OrreryHome,
   builder: ImageBuilder,
   names: readonly ImageName[],
-  { progress = silentProgress, signal }: WorkOptions,
+  { progress = silentProgress, signal, architecture }: BuildOptions,
 ): Promise<BuiltImage[]> {
   await mkdir(home.images, { recursive: true });
   const built: BuiltImage[] = [];
   for (const name of names) {
-    const image = await describeImage(home, name);
+    const image = await describeImage(home, name, architecture);
     built.push(image);
     if (await isThere(image.archive)) continue;
     const onWait = (holder: string) => progress.note(`image ${name}: waiting for the build of ${holder}`);
-    await withLock(lockOf(home), () => build(home, builder, image, { progress, signal }), { signal, onWait });
+    const work = { progress, signal, architecture };
+    await withLock(lockOf(home), () => build(home, builder, image, work), { signal, onWait });
   }
   return built;
 }
@@ -58,7 +62,7 @@ async function build(
   home: OrreryHome,
   builder: ImageBuilder,
   image: BuiltImage,
-  { progress, signal }: { readonly progress: Progress; readonly signal: AbortSignal | undefined },
+  { progress, signal, architecture }: BuildOptions & { readonly progress: Progress },
 ): Promise<void> {
   if (await exists(image.archive)) return; // another process built it while this one waited
   await requireDiskSpace(home.images);
@@ -69,7 +73,7 @@ async function build(
   const write = async () => {
     const unfinished = `${image.archive}.new`;
     await rm(unfinished, { force: true });
-    await builder(image, unfinished, { home, signal, onCompile });
+    await builder(image, unfinished, { home, signal, architecture, onCompile });
     await rename(unfinished, image.archive);
     await removeOlder(home, image);
   };
@@ -125,8 +129,12 @@ export async function imageReferences(home: OrreryHome, names: readonly ImageNam
 }
 
 /** Reference and archive of an image as its inputs are now. One that was built under its former name keeps that, as pods run it. */
-export async function describeImage(home: OrreryHome, name: ImageName): Promise<BuiltImage> {
-  const tag = await contentTag(name);
+export async function describeImage(
+  home: OrreryHome,
+  name: ImageName,
+  architecture?: Architecture,
+): Promise<BuiltImage> {
+  const tag = await contentTag(name, architecture);
   const named = (known: string) => ({
     name,
     reference: `orrery.dev/${known}:${tag}`,
@@ -137,28 +145,29 @@ export async function describeImage(home: OrreryHome, name: ImageName): Promise<
 }
 
 /** Tags of Orrery's own images. Its sources are read once: a command asks for these tags in each of its steps. */
-const ownTags = new Map<ImageName, Promise<string>>();
+const ownTags = new Map<string, Promise<string>>();
 
 /** The tag of an image as its inputs are: a hash of everything that goes into it, the same whoever builds it. */
-export async function contentTag(name: ImageName): Promise<string> {
+export async function contentTag(name: ImageName, architecture = hostArchitecture()): Promise<string> {
   const { context, parts } = recipeOf(name);
-  if (context !== undefined) return shorten(hashOfMachine().update(await hashContext(context)));
-  if (parts.some(({ kind }) => kind === "local")) return await ownTag(name); // users' files change at any time
-  const tag = ownTags.get(name) ?? ownTag(name);
-  ownTags.set(name, tag);
+  if (context !== undefined) return shorten(hashFor(architecture).update(await hashContext(context)));
+  if (parts.some(({ kind }) => kind === "local")) return await ownTag(name, architecture); // users' files change at any time
+  const key = `${name} ${architecture}`;
+  const tag = ownTags.get(key) ?? ownTag(name, architecture);
+  ownTags.set(key, tag);
   return await tag;
 }
 
-async function ownTag(name: ImageName): Promise<string> {
+async function ownTag(name: ImageName, architecture: Architecture): Promise<string> {
   const spec = recipeOf(name);
-  const hash = hashOfMachine();
-  if (spec.base !== undefined) hash.update(await contentTag(spec.base));
-  hash.update(await buildFileOf(name)).update(await lastStageOf(name));
+  const hash = hashFor(architecture);
+  if (spec.base !== undefined) hash.update(await contentTag(spec.base, architecture));
+  hash.update(await buildFileOf(name, architecture)).update(await lastStageOf(name));
   for (const part of spec.parts) hash.update(`\0${part.to}\0${await fingerprint(part)}`);
   return shorten(hash);
 }
 
-const hashOfMachine = (): Hash => createHash("sha256").update(process.arch);
+const hashFor = (architecture: Architecture): Hash => createHash("sha256").update(nodeArchitecture(architecture));
 const shorten = (hash: Hash): string => hash.digest("hex").slice(0, 12);
 
 function lockOf(home: OrreryHome): string {

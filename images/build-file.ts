@@ -1,15 +1,16 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { sourceRoot } from "../toolchain/source-root.ts";
-import { compilerImages, type ImageName, isForAmd64Alone, recipeOf } from "./table.ts";
+import { hostArchitecture, runsOn } from "./architecture.ts";
+import { compilerImages, type ImageName, recipeOf } from "./table.ts";
 
 /**
  * The build file of an image for Docker, complete in itself: the stages of the image it starts from, then its own. Programs
  * are compiled in earlier stages. Where upstream has an image of the same program, that one is taken.
  */
-export async function buildFileOf(name: ImageName): Promise<string> {
+export async function buildFileOf(name: ImageName, architecture = hostArchitecture()): Promise<string> {
   const { base, upstream } = recipeOf(name);
-  if (upstream !== undefined && !(process.arch === "arm64" && isForAmd64Alone(upstream))) return `FROM ${upstream}\n`;
+  if (upstream !== undefined && runsOn(upstream, architecture)) return `FROM ${upstream}\n`;
   const own = await readBuildFile(name);
   const stages = base === undefined ? own : `${await readBuildFile(base)}\n${own}`;
   const used = Object.entries(compilerImages).filter(([argument]) => stages.includes(`\${${argument}}`));

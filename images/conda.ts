@@ -2,6 +2,7 @@ import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { run } from "../toolchain/exec.ts";
+import { hostArchitecture } from "./architecture.ts";
 import type { ImageWork } from "./archive.ts";
 
 /** The folder of an image that has the packages. Its `bin` is on the PATH. */
@@ -11,17 +12,31 @@ export const condaPrefix = "/usr/local";
 const unused = ["include", "man", "share/doc", "share/man"];
 
 /**
+ * The system of an image that Docker builds, which has the C library of Debian 12. By default the solver assumes this
+ * machine's system: macOS has no glibc, and a recent Linux accepts builds that are too new for the image.
+ */
+export const dockerImageSystem = { CONDA_OVERRIDE_GLIBC: "2.36", CONDA_OVERRIDE_LINUX: "4.18" };
+
+/**
  * Installs Linux packages from conda-forge with their dependencies into a folder, for use at {@link condaPrefix}.
  *
+ * @param system Environment variables that describe the system of the image, if it is not this machine's
  * @throws EnvironmentError if micromamba is missing or cannot install them
  */
-export async function placeConda(packages: readonly string[], folder: string, { signal }: ImageWork): Promise<void> {
-  const [cache, platform] = [`${folder}-cache`, process.arch === "arm64" ? "linux-aarch64" : "linux-64"];
+export async function placeConda(
+  packages: readonly string[],
+  folder: string,
+  { signal, architecture = hostArchitecture() }: ImageWork,
+  system: NodeJS.ProcessEnv = {},
+): Promise<void> {
+  const cache = `${folder}-cache`;
+  const platform = architecture === "arm64" ? "linux-aarch64" : "linux-64";
+  const env = { ...process.env, ...system };
   const source = ["--override-channels", "--channel", "conda-forge", "--platform", platform];
   const target = ["--root-prefix", cache, "--prefix", folder, "--relocate-prefix", condaPrefix, "--always-copy"];
   await mkdir(dirname(folder), { recursive: true });
   try {
-    await run("micromamba", ["create", "--yes", "--quiet", ...source, ...target, ...packages], { signal });
+    await run("micromamba", ["create", "--yes", "--quiet", ...source, ...target, ...packages], { env, signal });
   } catch (error) {
     signal?.throwIfAborted();
     const isMissing = error instanceof Error && "code" in error && error.code === "ENOENT";
@@ -29,7 +44,7 @@ export async function placeConda(packages: readonly string[], folder: string, { 
       `${packages.join(", ")} cannot be installed from conda-forge: ${isMissing ? "micromamba is not on the PATH." : messageOf(error)}`,
       isMissing
         ? "Install micromamba (https://mamba.readthedocs.io), or name a published image with `pull`."
-        : "Check the names and versions with `micromamba search -c conda-forge <name>`.",
+        : `Check that these versions exist for ${platform}: micromamba search -c conda-forge --platform ${platform} <name>`,
       { cause: error },
     );
   } finally {

@@ -1,11 +1,12 @@
-import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { cp, mkdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
+import { join, relative, sep } from "node:path";
 import { z } from "zod";
-import { EnvironmentError, messageOf } from "../schema/errors.ts";
-import type { OrreryHome } from "../toolchain/home.ts";
+import { EnvironmentError, messageOf, refusal } from "../schema/errors.ts";
+import { hostArchitecture } from "./architecture.ts";
 import type { ImageWork } from "./archive.ts";
 import { contentTag } from "./archives.ts";
 import { buildFileOf } from "./build-file.ts";
+import { buildFileIn } from "./folder.ts";
 import { placeSources } from "./parts.ts";
 import { type ImageName, images, recipeOf } from "./table.ts";
 
@@ -16,9 +17,9 @@ const contextListSchema = z.array(
     name: z.string(),
     /** Hash of everything in the context. */
     tag: z.string(),
-    /** Processor of the machine that wrote it. */
+    /** The architecture that it was written for. */
     arch: z.enum(["amd64", "arm64"]),
-    /** The build compiles the programs, for any processor. Earlier versions wrote contexts that hold programs for `arch`. */
+    /** The build compiles the programs, for any architecture. Other contexts contain programs for `arch`. */
     compiles: z.boolean().optional(),
     /** Image of the list, earlier in it, whose reference is the build argument BASE; absent where the build makes its own. */
     base: z.string().optional(),
@@ -32,19 +33,24 @@ export type ContextList = z.output<typeof contextListSchema>;
  * and the list of them in `contexts.json`. What lay there is replaced.
  */
 export async function writeContexts(
-  home: OrreryHome,
   names: readonly ImageName[],
   folder: string,
-  signal: AbortSignal | undefined,
+  work: ImageWork,
 ): Promise<ContextList> {
   const list: ContextList = [];
+  const arch = work.architecture ?? hostArchitecture();
+  for (const { context } of names.map(recipeOf)) {
+    if (context === undefined || relative(context, folder).split(sep)[0] === "..") continue;
+    const rule = `${folder} is inside ${context}, from which an image is built.`;
+    throw refusal("--output", rule, "Choose a folder outside it.");
+  }
   for (const name of names) {
     const target = join(folder, name);
     await rm(target, { recursive: true, force: true });
     await mkdir(target, { recursive: true });
-    await writeContext(name, target, { home, signal });
-    const arch = process.arch === "arm64" ? "arm64" : "amd64";
-    list.push({ name, tag: await contentTag(name), arch, compiles: true });
+    await writeContext(name, target, work);
+    const compiles = recipeOf(name).parts.every(({ kind }) => kind !== "conda");
+    list.push({ name, tag: await contentTag(name, arch), arch, compiles });
   }
   await writeFile(join(folder, listFile), `${JSON.stringify(list, null, 2)}\n`);
   return list;
@@ -52,12 +58,20 @@ export async function writeContexts(
 
 /** Writes a build context into an empty folder: a Containerfile that is complete in itself, and what it copies. */
 export async function writeContext(name: ImageName, folder: string, work: ImageWork): Promise<void> {
-  const buildFile = await buildFileOf(name);
+  const { base, parts, context } = recipeOf(name);
+  if (context !== undefined) return await copyContext(context, folder);
+  const buildFile = await buildFileOf(name, work.architecture);
   await writeFile(join(folder, "Containerfile"), buildFile);
-  const { base, parts } = recipeOf(name);
   const all = [...(base === undefined ? [] : images[base].parts), ...parts];
   if (!buildFile.includes("COPY ")) return; // upstream's image as it is
   for (const part of all) await placeSources(part, folder, work);
+}
+
+/** Copies a user's folder, with its Dockerfile as the Containerfile. */
+async function copyContext(context: string, folder: string): Promise<void> {
+  await cp(await realpath(context), folder, { recursive: true, verbatimSymlinks: true });
+  await rm(join(folder, "Containerfile"), { force: true });
+  await writeFile(join(folder, "Containerfile"), await readFile(buildFileIn(context)));
 }
 
 /**

@@ -6,7 +6,7 @@ import { docker, ensureImage, lastLine } from "../toolchain/docker-engine.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
 import type { ImageWork } from "./archive.ts";
-import { type BuiltImage, ensureImages, imagesToBuild } from "./archives.ts";
+import { type BuildOptions, type BuiltImage, ensureImages, imagesToBuild } from "./archives.ts";
 import { buildFileOf, imagesIn } from "./build-file.ts";
 import { writeContext } from "./contexts.ts";
 import { dockerfileFailure } from "./dockerfile.ts";
@@ -22,7 +22,7 @@ import { type ImageName, recipeOf } from "./table.ts";
 export async function buildWithDocker(
   home: OrreryHome,
   names: readonly ImageName[],
-  options: WorkOptions = {},
+  options: BuildOptions = {},
 ): Promise<BuiltImage[]> {
   return await ensureImages(home, build, names, options);
 }
@@ -37,7 +37,7 @@ export async function pullCompilers(
   names: readonly ImageName[],
   { progress = silentProgress, signal }: WorkOptions,
 ): Promise<string | undefined> {
-  const files = await Promise.all((await imagesToBuild(home, names)).map(buildFileOf));
+  const files = await Promise.all((await imagesToBuild(home, names)).map((name) => buildFileOf(name)));
   for (const reference of new Set(files.flatMap(imagesIn))) {
     const problem = await ensureImage(reference, { progress, signal });
     if (problem !== undefined) return `${reference} cannot be pulled: ${problem}`;
@@ -73,7 +73,8 @@ export async function pushWithDocker(
   return pushed;
 }
 
-async function build(image: BuiltImage, archive: string, { home, signal, onCompile }: ImageWork): Promise<void> {
+async function build(image: BuiltImage, archive: string, work: ImageWork): Promise<void> {
+  const { home, signal, architecture, onCompile } = work;
   const { name, reference } = image;
   const { context, buildFile } = recipeOf(name);
   const folder = await mkdtemp(join(home.images, "context-"));
@@ -82,10 +83,11 @@ async function build(image: BuiltImage, archive: string, { home, signal, onCompi
     if (compiled !== undefined) onCompile?.(compiled);
   };
   try {
-    if (context === undefined) await writeContext(name, folder, { home, signal });
+    if (context === undefined) await writeContext(name, folder, { home, signal, architecture });
     // Other builders than that of the engine keep what they build, unless they are told to load it.
     const hasBuildx = (await docker(["buildx", "version"], { signal })).code === 0;
     const command = hasBuildx ? ["buildx", "build", "--load", "--progress", "plain"] : ["build"];
+    if (architecture !== undefined) command.push("--platform", `linux/${architecture}`);
     const file = context === undefined ? join(folder, "Containerfile") : buildFile;
     const built = await docker([...command, "--tag", reference, "--file", file, context ?? folder], { signal, onLine });
     const output = `${built.stdout}\n${built.stderr}`;
@@ -100,8 +102,8 @@ async function build(image: BuiltImage, archive: string, { home, signal, onCompi
 
 function failure(name: string, output: string): EnvironmentError {
   const tail = stripVTControlCharacters(output).trim().split("\n").slice(-12).join("\n");
-  return new EnvironmentError(
-    `Docker could not build the image ${name}:\n${tail}`,
-    "Builds in containers download their dependencies: check that Docker's containers can reach the internet and that its disk is not full.",
-  );
+  const fix = output.includes("exec format error")
+    ? "Building for another architecture needs emulation: https://docs.docker.com/build/building/multi-platform/#qemu"
+    : "Builds in containers download their dependencies: check that Docker's containers can reach the internet and that its disk is not full.";
+  return new EnvironmentError(`Docker could not build the image ${name}:\n${tail}`, fix);
 }

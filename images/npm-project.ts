@@ -6,6 +6,7 @@ import { run } from "../toolchain/exec.ts";
 import { exists } from "../toolchain/files.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
+import { hostArchitecture, nodeArchitecture } from "./architecture.ts";
 import type { ImageWork } from "./archive.ts";
 
 /** An npm project of its own: a folder with package.json and package-lock.json whose packages an image runs. */
@@ -32,8 +33,8 @@ export async function projectFingerprint(part: NpmProject): Promise<string> {
   return hash.update(await installFingerprint(part)).digest("hex");
 }
 
-async function installFingerprint(part: NpmProject): Promise<string> {
-  const hash = createHash("sha256").update(JSON.stringify([part.rebuild ?? [], process.arch]));
+async function installFingerprint(part: NpmProject, cpu: string = process.arch): Promise<string> {
+  const hash = createHash("sha256").update(JSON.stringify([part.rebuild ?? [], cpu]));
   for (const file of ["package.json", "package-lock.json"])
     hash.update(await readFile(join(sourceRoot, part.project, file)));
   return hash.digest("hex");
@@ -62,8 +63,9 @@ export function isLeftOut(path: string, rebuilt: readonly string[] = []): boolea
 }
 
 /** The folder with the installed project. */
-async function installed(part: NpmProject, { home, signal }: ImageWork): Promise<string> {
-  const id = (await installFingerprint(part)).slice(0, 12);
+async function installed(part: NpmProject, { home, signal, architecture }: ImageWork): Promise<string> {
+  const cpu = nodeArchitecture(architecture ?? hostArchitecture());
+  const id = (await installFingerprint(part, cpu)).slice(0, 12);
   const name = part.project.replaceAll("/", "-");
   const parent = join(home.cache, "npm");
   const folder = join(parent, `${name}-${id}`);
@@ -76,7 +78,7 @@ async function installed(part: NpmProject, { home, signal }: ImageWork): Promise
     for (const file of ["package.json", "package-lock.json"]) {
       await cp(join(sourceRoot, part.project, file), join(unfinished, file));
     }
-    await install(part, unfinished, signal);
+    await install(part, unfinished, cpu, signal);
     await rename(unfinished, folder);
     for (const other of await readdir(parent)) {
       if (new RegExp(`^${name}-[0-9a-f]{12}$`).test(other) && join(parent, other) !== folder) {
@@ -88,7 +90,7 @@ async function installed(part: NpmProject, { home, signal }: ImageWork): Promise
   return folder;
 }
 
-async function install(part: NpmProject, cwd: string, signal: AbortSignal | undefined): Promise<void> {
+async function install(part: NpmProject, cwd: string, cpu: string, signal: AbortSignal | undefined): Promise<void> {
   const npm = async (args: readonly string[], what: string, fix: string): Promise<void> => {
     const quiet = ["--no-audit", "--no-fund", "--no-update-notifier"];
     await run("npm", [...args, ...quiet], { cwd, signal }).catch((error: Error) => {
@@ -97,7 +99,7 @@ async function install(part: NpmProject, cwd: string, signal: AbortSignal | unde
     });
   };
   await npm(
-    ["ci", "--ignore-scripts", "--omit=dev", "--os=linux", `--cpu=${process.arch}`], // that of the image
+    ["ci", "--ignore-scripts", "--omit=dev", "--os=linux", `--cpu=${cpu}`], // that of the image
     `The packages of ${part.project} cannot be installed`,
     "Check that npm can reach its registry (npm ping), then try again.",
   );

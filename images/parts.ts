@@ -13,7 +13,7 @@ import { tools } from "../toolchain/versions.ts";
 import type { ImageWork } from "./archive.ts";
 import { goInstallScript, hashLocal, placeBusybox } from "./assembled.ts";
 import { cargoBuild } from "./cargo.ts";
-import { placeConda } from "./conda.ts";
+import { dockerImageSystem, placeConda } from "./conda.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
 import { placeProject, projectFingerprint } from "./npm-project.ts";
 import type { ImagePart } from "./table.ts";
@@ -134,7 +134,7 @@ export async function placeSources(part: ImagePart, folder: string, work: ImageW
     case "npm":
       return await copyPart(part, join(folder, part.to));
     case "conda":
-      return await placeConda(part.packages, join(folder, part.to), work);
+      return await placeConda(part.packages, join(folder, part.to), work, dockerImageSystem);
     case "go":
       return await cp(join(sourceRoot, goInstallScript), join(folder, goInstallScript));
     case "tool":

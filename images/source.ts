@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { z } from "zod";
 import { formerName } from "../schema/folder-image.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
-import { type ImageName, isForAmd64Alone, isImageName, upstreamImage } from "./table.ts";
+import { hostArchitecture, runsOn } from "./architecture.ts";
+import { type ImageName, isImageName, upstreamImage } from "./table.ts";
 
 /** The source of an image: a registry, or this machine, which builds it. */
 export type ImageSource = { readonly reference: string } | { readonly build: ImageName };
@@ -33,7 +34,7 @@ export function imageSource(
   if (chosen !== undefined) return { reference: chosen };
   const published = released[name] ?? upstreamImage(name);
   if (built !== undefined && isImageName(name)) {
-    const runsHere = published !== undefined && !(process.arch === "arm64" && isForAmd64Alone(published));
+    const runsHere = published !== undefined && runsOn(published, hostArchitecture());
     if (!runsHere || built.includes(name)) return { build: name };
   }
   return published === undefined ? undefined : { reference: published };

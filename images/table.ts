@@ -173,7 +173,7 @@ export const images = {
   prometheus: {
     description: "Prometheus, with the files of its web UI",
     upstream:
-      "docker.io/prom/prometheus:v2.42.0@sha256:5689a4360cf1479bbad944b1311a90b495546c498c46f48e44fa7e5ac6412191",
+      "docker.io/prom/prometheus:v2.42.0@sha256:d2ab0a27783fd4ad96a8853e2847b99a0be0043687b8a5d1ebfb2dd3fa4fd1b8",
     buildFile: "prometheus.Containerfile",
     base: "base",
     parts: [
@@ -299,13 +299,6 @@ export const pulledImages: Readonly<Record<string, string>> = {
   rclone: "docker.io/rclone/rclone:1.73.5@sha256:1619a625f845e169c34b952cf40c483c0392965b821c5155cde8cbfd35254a96",
   tessera: "docker.io/quorumengineering/tessera:22.1.7",
 };
-
-/** Names whose upstream images hold programs for amd64 alone, ganache's in its image for arm64 too. */
-const amd64Upstream: readonly string[] = ["ceramic-anchor-service", "ceramic-one", "ganache", "tessera"];
-
-/** True for upstream's images that arm64 nodes cannot run. */
-export const isForAmd64Alone = (reference: string): boolean =>
-  amd64Upstream.some((name) => upstreamImage(name) === reference);
 
 /** Upstream's image of a name; undefined for programs of our own. */
 export function upstreamImage(name: string): string | undefined {

@@ -1,3 +1,4 @@
+import { hostArchitecture, runsOn } from "../images/architecture.ts";
 import { type BuiltImage, builtBefore, imageReferences, imagesToBuild } from "../images/archives.ts";
 import { buildImages, requireCompilers, toolsIn } from "../images/build.ts";
 import { buildWithDocker, pullCompilers } from "../images/docker.ts";
@@ -99,7 +100,12 @@ export async function planImages(
     if (source === undefined) throw missingImages([name], true);
     const published = assemblyOf(name)?.pull;
     if ("build" in source) {
-      if (published !== undefined) progress.note(`${name} is used instead of ${published}: it was built here before`);
+      if (published !== undefined) {
+        const reason = runsOn(published, hostArchitecture())
+          ? "it was built here before"
+          : "that image has no arm64 programs";
+        progress.note(`${name} is used instead of ${published}: ${reason}`);
+      }
       build.push(source.build);
     } else if (!isImageName(name) || namedReference(settings.images, name) !== undefined) {
       pull.push(source);

@@ -1,19 +1,21 @@
 import { mkdir, stat, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
+import { type Architecture, hostArchitecture, recordArchitecture } from "../../images/architecture.ts";
 import { imageReferences } from "../../images/archives.ts";
 import { buildImages, toolsIn } from "../../images/build.ts";
 import { writeContexts } from "../../images/contexts.ts";
-import { pushWithDocker } from "../../images/docker.ts";
+import { buildWithDocker, pushWithDocker } from "../../images/docker.ts";
 import { type PushedImage, pushImages, type Registry, verifyImages } from "../../images/registry.ts";
 import { softwareBill } from "../../images/sbom.ts";
 import { type ImageName, type ImageSpec, images, isImageName } from "../../images/table.ts";
-import { exitCodes, InputError, refusal } from "../../schema/errors.ts";
+import { EnvironmentError, exitCodes, InputError, refusal } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { versionsOf } from "../../schema/upgrades.ts";
 import { buildHere, buildsItself } from "../../targets/images.ts";
+import { dockerEngine } from "../../toolchain/docker-engine.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools } from "../../toolchain/toolchain.ts";
 import { chooseTarget } from "../stages/prepare/target.ts";
@@ -26,6 +28,20 @@ interface RegistryFlags extends CommonOptions {
 interface OutputFlags extends CommonOptions {
   readonly output: string;
 }
+
+interface PlatformFlags {
+  readonly platform?: keyof typeof architectures;
+}
+
+const architectures = { "linux/amd64": "amd64", "linux/arm64": "arm64" } as const;
+
+const platformOption = (): Option =>
+  new Option("--platform <platform>", "platform of the cluster's nodes (default: this machine's architecture)").choices(
+    Object.keys(architectures),
+  );
+
+const architectureOf = ({ platform }: PlatformFlags): Architecture =>
+  platform === undefined ? hostArchitecture() : architectures[platform];
 
 const verb = (name: string, description: string): Command =>
   new Command(name).description(description).option("--json", "print the result as JSON");
@@ -103,23 +119,28 @@ const bill = verb("sbom", "build images and write a CycloneDX SBOM for each")
 const context = verb("context", "write build contexts for Docker and BuildKit, with a Containerfile in each")
   .argument(...namesArgument)
   .requiredOption("-o, --output <folder>", "output folder; existing contexts with the same names are replaced")
-  .action(async (names: string[], options: OutputFlags) => {
+  .addOption(platformOption())
+  .action(async (names: string[], options: OutputFlags & PlatformFlags) => {
     const session = openSession(options);
     const home = OrreryHome.fromEnvironment();
     await home.prepare();
-    const list = await writeContexts(home, await knownNames(names), options.output, session.signals.command);
+    const work = { home, signal: session.signals.command, architecture: architectureOf(options) };
+    const list = await writeContexts(await knownNames(names), options.output, work);
     session.console.settle();
     session.console.result(list.map(({ name, tag }) => `${join(options.output, name)}  ${tag}`).join("\n"), list);
   });
 
-const push = registryVerb("push", "build images, push them to a registry and print the values for --image").action(
-  async (prefix: string, names: string[], options: RegistryFlags) => {
+const push = registryVerb("push", "build images, push them to a registry and print the values for --image")
+  .addOption(platformOption())
+  .action(async (prefix: string, names: string[], options: RegistryFlags & PlatformFlags) => {
     const session = openSession(options);
-    const pushed = await pushAll(await knownNames(names), registryOf(prefix, options), session);
+    const architecture = architectureOf(options);
+    const pushed = await pushAll(await knownNames(names), registryOf(prefix, options), architecture, session);
+    for (const { reference } of pushed) await recordArchitecture(OrreryHome.fromEnvironment(), reference, architecture);
+    session.console.info(`the images are for linux/${architecture}; --platform selects another architecture`);
     session.console.settle();
     session.console.result(pushed.map(({ name, reference }) => `${name}=${reference}`).join("\n"), pushed);
-  },
-);
+  });
 
 const verify = registryVerb("verify", "check that a registry has the images built from these sources").action(
   async (prefix: string, names: string[], options: RegistryFlags) => {
@@ -137,13 +158,37 @@ const verify = registryVerb("verify", "check that a registry has the images buil
 export const command = new Command();
 for (const one of [list, build, load, bill, context, push, verify]) command.addCommand(one);
 
-async function pushAll(names: readonly ImageName[], registry: Registry, session: Session): Promise<PushedImage[]> {
+async function pushAll(
+  names: readonly ImageName[],
+  registry: Registry,
+  architecture: Architecture,
+  session: Session,
+): Promise<PushedImage[]> {
+  if (architecture !== hostArchitecture()) {
+    const built = await crossBuild(names, architecture, session);
+    return await pushWithDocker(built, registry, workOptions(session));
+  }
   if (await buildsItself(OrreryHome.fromEnvironment(), names)) {
     const { built, tools, home } = await buildAll(names, session);
     return await pushImages(home, tools.path("buildah"), built, registry, workOptions(session));
   }
   const { images } = await buildHere(names, workOptions(session));
   return await pushWithDocker(images, registry, workOptions(session));
+}
+
+/** Builds images for another architecture than this machine's, which only Docker can do. */
+async function crossBuild(names: readonly ImageName[], architecture: Architecture, session: Session) {
+  await dockerEngine({ signal: session.signals.command }).catch((error: unknown) => {
+    if (!(error instanceof EnvironmentError)) throw error;
+    throw new EnvironmentError(
+      `Only Docker can build images for linux/${architecture} on this machine. ${error.what}`,
+      `Install and start Docker, or run this command on an ${architecture} machine.`,
+      { cause: error },
+    );
+  });
+  const home = OrreryHome.fromEnvironment();
+  await home.prepare();
+  return await buildWithDocker(home, names, { ...workOptions(session), architecture });
 }
 
 /** Builds images with the project's own tools, which are made first where they are missing. */
@@ -172,7 +217,7 @@ async function knownNames(given: readonly string[]): Promise<ImageName[]> {
   const runByPods = Object.entries<ImageSpec>(images).flatMap(([name, { internal }]) =>
     internal === true ? [] : [name],
   );
-  return (given.length > 0 ? names : runByPods).filter(isImageName);
+  return (given.length > 0 ? [...new Set(names)] : runByPods).filter(isImageName);
 }
 
 function registryOf(prefix: string, { insecure }: RegistryFlags): Registry {

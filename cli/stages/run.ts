@@ -109,7 +109,7 @@ export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, 
   // Check. The stack is created only after the preflight checks pass.
   const [existing] = await Promise.all([
     ExperimentStack.open(name, target.pulumi, console),
-    requirePreflight(chosen, target.connection, plan),
+    requirePreflight(chosen, target.connection, plan, console),
   ]);
   const stack = existing ?? (await ExperimentStack.create(name, target.pulumi, console));
   await attachToCluster(stack, target.connection, session);

@@ -92,7 +92,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
     const distinct = new Map(points.map((point) => [deploymentOf(point.loaded), point.loaded]));
     for (const one of distinct.values())
-      await requirePreflight(chosen, request.target.connection, await planFor(chosen, one));
+      await requirePreflight(chosen, request.target.connection, await planFor(chosen, one), request.console);
     return request;
   }
 

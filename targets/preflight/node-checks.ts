@@ -1,5 +1,4 @@
 import type { V1Node } from "@kubernetes/client-node";
-import { isForAmd64Alone } from "../../images/table.ts";
 import { nameSome } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/fault-definition.ts";
@@ -18,8 +17,8 @@ export interface NodeFacts {
   readonly nodes: readonly V1Node[];
 }
 
-/** Checks that the cluster's version and nodes support the experiment's faults and images. Checks that do not apply are left out. */
-export function nodeChecks(experiment: Experiment, images: readonly string[], { version, nodes }: NodeFacts): Check[] {
+/** Checks that the cluster's version and nodes support the experiment's faults. Checks that do not apply are left out. */
+export function nodeChecks(experiment: Experiment, { version, nodes }: NodeFacts): Check[] {
   const open = nodes.filter((node) => closedBecause(node, tolerationsOf(experiment)) === undefined);
   const kinds = [...new Set([...experiment.faults.map(({ kind }) => kind), ...(experiment.prepareFor ?? [])])];
   const needing = (need: FaultNeed): FaultKind[] => kinds.filter((kind) => kindNeeds(kind, need));
@@ -31,14 +30,10 @@ export function nodeChecks(experiment: Experiment, images: readonly string[], { 
       ? []
       : check(`version for ${faults}`, false, version, `v1.${oldest} or later`, fix);
   });
-  const forAmd64 = images.filter(isForAmd64Alone);
   return [
     ...versions,
     ...(needing("pod-resize").length > 0 ? [runtimeCheck(open, needing("pod-resize"))] : []),
     ...(needing("x86-64").length > 0 ? [amd64Check(open, "clocks and disks", "Remove the clock and disk faults")] : []),
-    ...(forAmd64.length > 0
-      ? [amd64Check(open, "amd64 images", `Name other images than ${forAmd64.join(", ")} with --image`)]
-      : []),
     ...placeChecks(experiment, nodes),
   ];
 }

@@ -16,6 +16,7 @@ import { findImages } from "../../../targets/images.ts";
 import { answered, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
 import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
+import { architectureCheck, imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
 import { agentCheck, chaosMeshCheck, memberAgentCheck } from "../../../targets/preflight/link-access.ts";
 import { nameCheck } from "../../../targets/preflight/name-check.ts";
 import { needsOf } from "../../../targets/preflight/needs.ts";
@@ -23,6 +24,7 @@ import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
 import { powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { targetTraits } from "../../../targets/registry.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
+import type { Console } from "../../terminal/console.ts";
 import { type ChosenTarget, defaultTarget } from "../prepare/target.ts";
 
 /** Checks that an experiment, a run included, fits into a cluster: compares its requests with what is left. */
@@ -38,12 +40,14 @@ export async function preflightChecks(
   const free = await freeCapacityOf(config, [namespace, agentNamespaceOf(namespace)], tolerationsOf(experiment));
   const { items: nodes } = await answered(config, () => coreApi(config).listNode());
   const needs = needsOf(graph);
+  const allImages = [...new Set([...needs.images, ...names.map(images)])]; // only `names` has the images of upgrades
   const checks = [
     ...capacityChecks(needs, free, whereOptions(chosen), chosen.settings.options.autoscaling === "true"),
     await nameCheck(config, graph, experiment.name),
     ...(await secretChecks(config, experiment)),
     ...(changesLinks(experiment) ? [await linkCheck(traits, config, experiment.name, images)] : []),
-    ...nodeChecks(experiment, needs.images, { version: free.version, nodes }),
+    ...nodeChecks(experiment, { version: free.version, nodes }),
+    ...(await imageArchitectureChecks(experiment, allImages, { nodes, isLocal: chosen.module.takesImages })),
     ...(hitsByAgent(experiment)
       ? [await memberAgentCheck(config, agentObjects(namespace, images, changesNodes(experiment)))]
       : []),
@@ -126,8 +130,16 @@ export async function secretChecks(config: KubeConfig, experiment: Experiment): 
  *
  * @throws EnvironmentError with everything that stands in the way
  */
-export async function requirePreflight(chosen: ChosenTarget, connection: TargetConnection, plan: Plan): Promise<void> {
+export async function requirePreflight(
+  chosen: ChosenTarget,
+  connection: TargetConnection,
+  plan: Plan,
+  console: Pick<Console, "warn">,
+): Promise<void> {
   const checks = await preflightChecks(chosen, connection, plan);
+  for (const { name, status, found, needed } of checks) {
+    if (name === architectureCheck && status === "warn") console.warn(`${found}; needed: ${needed}`);
+  }
   const failed = checks.filter((check) => check.status === "fail");
   if (failed.length === 0) return;
   const lines = failed.map((check) => `${check.name}: ${check.found}; needed: ${check.needed}. ${check.fix}`);

@@ -5,7 +5,7 @@ import { clusterGraph } from "../../../ci/cluster-stack.ts";
 import { accountFacts } from "../../../eks/account.ts";
 import { apiServerRange, controlPlaneCidr, vpcCidr } from "../../../eks/addresses.ts";
 import { describeCost, estimate, stackCost } from "../../../eks/cost.ts";
-import { PublishedImages } from "../../../eks/images.ts";
+import { PublishedImages, repositoryNames } from "../../../eks/images.ts";
 import { ingressClass } from "../../../eks/ingress.ts";
 import { architectureOf, type ClusterSettings, clusterSettingsSchema } from "../../../eks/settings.ts";
 import type { ContextList } from "../../../images/contexts.ts";
@@ -83,6 +83,12 @@ async function publishedGraph(list: ContextList = contexts) {
 }
 
 describe("published images", () => {
+  test("of an experiment get a repository, like the built-in ones", () => {
+    const own = { name: "packages__etcd-server", tag: "d", arch: "amd64" } as const;
+    expect(repositoryNames([...contexts, own])).toEqual([...repositoryNames([]), own.name]);
+    expect(repositoryNames([])).toEqual(expect.arrayContaining(["base", "kv", "driver"]));
+  });
+
   test("are pushed under the hash of their content, for the nodes' processors, on top of the base that was pushed", async () => {
     const published = of("docker-build:index:Image", await publishedGraph());
     const images = published.map((one) => one.inputs);

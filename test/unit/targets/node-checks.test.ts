@@ -1,6 +1,5 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { pulledImages } from "../../../images/table.ts";
 import type { WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
 import { zoneLabel } from "../../../schema/places.ts";
@@ -19,21 +18,18 @@ const node = (info: object = {}, spec: object = {}, zone?: string) =>
 interface Case {
   readonly nodes?: readonly V1Node[];
   readonly version?: string;
-  readonly images?: readonly string[];
   readonly placement?: object;
 }
 
 /** Returns the names of the checks that fail for an experiment with one fault. */
-function failed(fault: object, { nodes = [node()], version = "v1.34.1", images = [], placement = {} }: Case): string[] {
+function failed(fault: object, { nodes = [node()], version = "v1.34.1", placement = {} }: Case): string[] {
   const written: object = {
     ...{ schema: "orrery/v1", name: "x", network: { system: "kv" }, placement },
     workload: { operations: { put: 1 }, arrival: { rate: "50/s" }, phases: { measure: "60s" } },
     faults: [{ at: "10s", target: { ordinals: [0] }, ...fault }],
   };
   const experiment = defineExperiment(written as WrittenExperiment);
-  return nodeChecks(experiment, images, { version, nodes }).flatMap(({ name, status }) =>
-    status === "fail" ? name : [],
-  );
+  return nodeChecks(experiment, { version, nodes }).flatMap(({ name, status }) => (status === "fail" ? name : []));
 }
 
 const kill = { kind: "kill" };
@@ -70,7 +66,6 @@ test.each<[string, object, Case, string[]]>([
     { nodes: [arm, tainted], placement: { tolerations: [{ key: "pool", value: "x" }] } },
     ["clocks and disks"],
   ],
-  ["ceramic-one on arm64", kill, { nodes: [arm], images: [pulledImages["ceramic-one"] ?? ""] }, ["amd64 images"]],
   ["a zone that no node has", { ...kill, target: { zone: "b" } }, { nodes: [node({}, {}, "a")] }, ["faults[0].target"]],
   ["a zone of a node", { ...kill, target: { zone: "a" } }, { nodes: [node({}, {}, "a")] }, []],
   ["a member's zone without labels", { ...kill, target: { zone: { of: 0 } } }, {}, ["faults[0].target"]],
