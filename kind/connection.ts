@@ -1,9 +1,12 @@
 import { access, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { ImageArchive } from "../images/archive.ts";
 import type { ImageName } from "../images/table.ts";
 import { EnvironmentError } from "../schema/errors.ts";
+import { loadPulledImages } from "../targets/docker-nodes.ts";
 import { buildHere, planImages, requireImages } from "../targets/images.ts";
 import { ensureIngress } from "../targets/ingress.ts";
+import { removeKindnetLimits } from "../targets/kindnet.ts";
 import { kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
 import type { Preparing, TargetModule, TargetSettings } from "../targets/module.ts";
 import { requireMadeWith } from "../targets/options.ts";
@@ -34,10 +37,10 @@ export const kindModule: TargetModule = {
       () => undefined,
     );
   },
-  prepare: async (settings, { images: names, hasPages }, preparing) => {
+  prepare: async (settings, { images: names, references = [], hasPages }, preparing) => {
     const options = kindOptionsOf(settings);
     const wanted = hasPages ? [...names, "ingress"] : names;
-    const { build } = await planImages(settings, wanted, preparing.progress);
+    const { build, pull } = await planImages(settings, wanted, preparing.progress);
     const docker = await dockerEngine({ signal: preparing.signal });
     const { context, entries } = await kindContext(preparing);
     await withLock(
@@ -48,6 +51,10 @@ export const kindModule: TargetModule = {
     const connection = connectionOf(context.home, options.cluster);
     const config = kubeConfigOf(connection);
     const server = await serverVersion(config);
+    await removeKindnetLimits(config, preparing);
+    const load = (image: ImageArchive) => loadIntoNodes(context, options.cluster, [image]);
+    const pulled = [...pull, ...references.map((reference) => ({ reference }))];
+    await loadPulledImages({ config, home: context.home, load }, pulled, preparing);
     const built = await bringImages(context, options.cluster, build);
     if (hasPages) {
       const images = await requireImages(kindModule, settings, ["ingress"], context.home);
@@ -134,7 +141,11 @@ async function requireAsked(home: OrreryHome, cluster: string, given: TargetSett
 
 async function bringImages(context: KindContext, cluster: string, names: readonly ImageName[]) {
   const built = await buildHere(names, context, context.home);
-  const found = await kindState(cluster, context);
-  await loadImages(context, cluster, found.state === "running" ? found.nodes : [], built.images);
+  await loadIntoNodes(context, cluster, built.images);
   return built;
+}
+
+async function loadIntoNodes(context: KindContext, cluster: string, images: readonly ImageArchive[]): Promise<void> {
+  const found = await kindState(cluster, context);
+  await loadImages(context, cluster, found.state === "running" ? found.nodes : [], images);
 }

@@ -32,10 +32,10 @@ export async function kindPreflight(settings: TargetSettings): Promise<readonly 
 
 async function resourcesCheck(): Promise<Check> {
   const { cpus, memory } = await dockerEngine();
-  // kubeadm's control plane asks for 0.85 CPU of the first node, whatever runs beside it.
-  const isEnough = memory >= 4 * gib && cpus >= 3;
+  // The control plane and kindnet request 0.95 CPU. A virtual machine reports less memory than it was given.
+  const isEnough = memory >= 5.5 * gib && cpus >= 3;
   const found = `${cpus} CPUs, ${(memory / gib).toFixed(1)} GiB`;
   const fix =
     "Give Docker more resources (Docker Desktop: Settings, Resources), or use a smaller network with fewer workers.";
-  return advise("docker resources", isEnough, found, "3 CPUs, 4 GiB", fix);
+  return advise("docker resources", isEnough, found, "3 CPUs, 6 GiB", fix);
 }

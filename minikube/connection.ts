@@ -1,12 +1,16 @@
 import { AppsV1Api, type KubeConfig } from "@kubernetes/client-node";
 import type { TargetConnection } from "../components/cluster-target.ts";
+import type { ImageArchive } from "../images/archive.ts";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
+import { loadPulledImages } from "../targets/docker-nodes.ts";
 import { buildHere, planImages } from "../targets/images.ts";
+import { removeKindnetLimits } from "../targets/kindnet.ts";
 import { answered, kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
 import { defaultKubeconfig } from "../targets/kubeconfig.ts";
 import type { Preparing, TargetModule, TargetSettings } from "../targets/module.ts";
 import { requireMadeWith } from "../targets/options.ts";
 import { type DockerEngine, dockerEngine } from "../toolchain/docker-engine.ts";
+import { OrreryHome } from "../toolchain/home.ts";
 import { type Progress, runTask } from "../toolchain/progress.ts";
 import * as minikube from "./cli.ts";
 import { minikubePreflight, requireOneNode } from "./doctor.ts";
@@ -39,7 +43,11 @@ export const minikubeModule: TargetModule = {
     const connection = connectionOf(options.profile);
     const config = kubeConfigOf(connection);
     await serverVersion(config);
-    const { build } = await planImages(settings, deployment.images, preparing.progress);
+    await removeKindnetLimits(config, preparing);
+    const { build, pull } = await planImages(settings, deployment.images, preparing.progress);
+    const load = (image: ImageArchive) => loadImages(options.profile, [image], preparing);
+    const pulled = [...pull, ...(deployment.references ?? []).map((reference) => ({ reference }))];
+    await loadPulledImages({ config, home: OrreryHome.fromEnvironment(), load }, pulled, preparing);
     const { images } = await buildHere(build, preparing);
     await loadImages(options.profile, images, preparing);
     return {

@@ -1,11 +1,11 @@
-import type { BuiltImage } from "../images/archives.ts";
+import type { ImageArchive } from "../images/archive.ts";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import type { Preparing } from "../targets/module.ts";
 import { runTask } from "../toolchain/progress.ts";
 import * as minikube from "./cli.ts";
 
 /** `minikube image load` has ended well without loading; so the list is read again. */
-export async function loadImages(profile: string, built: readonly BuiltImage[], preparing: Preparing): Promise<void> {
+export async function loadImages(profile: string, built: readonly ImageArchive[], preparing: Preparing): Promise<void> {
   if (built.length === 0) return;
   const { progress, signal } = preparing;
   const missing = async () => {
@@ -14,7 +14,7 @@ export async function loadImages(profile: string, built: readonly BuiltImage[], 
   };
   for (const image of await missing()) {
     const load = () => minikube.loadImage(profile, image.archive, signal);
-    await runTask(progress, `load image ${image.name} into minikube`, load).catch((error: unknown) => {
+    await runTask(progress, `load ${image.reference} into minikube`, load).catch((error: unknown) => {
       throw new EnvironmentError(
         `The image ${image.reference} could not be loaded into minikube: ${messageOf(error)}`,
         `Check that its disk is not full (minikube ssh -p ${profile} -- df -h /var), then run the command again.`,

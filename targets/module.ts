@@ -46,6 +46,8 @@ export interface Deployment {
   readonly experiment: Experiment;
   /** Names of the images it needs. */
   readonly images: readonly string[];
+  /** Image references in the experiment itself. Only targets whose nodes run in Docker receive them. */
+  readonly references?: readonly string[];
   /** It has pages for people, reached through an Ingress. */
   readonly hasPages: boolean;
 }

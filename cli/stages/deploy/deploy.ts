@@ -81,7 +81,8 @@ async function findFailure(
     const seen = await look();
     const pods = await replaceOutdated(core, apps, namespace, seen.pods, seen.warnings);
     return (
-      refusedImageText(pods, seen.warnings, images) ?? (await failingProgramText(access, { ...seen, pods }, images))
+      refusedImageText(pods, seen.warnings, images, deployment.connection.name) ??
+      (await failingProgramText(access, { ...seen, pods }, images))
     );
   };
   while (!stop.aborted) {

@@ -4,6 +4,13 @@ import { podShell } from "../../../schema/run.ts";
 /** Answers of registries, in the words of containerd, Docker and CRI-O. Others, such as a timeout, may pass. */
 const finalAnswers =
   /(: |^)(not found|manifest unknown|name unknown|pull access denied|denied|unauthorized|authentication required|no basic auth credentials|invalid reference format|40[134]\b)/i;
+/** Docker Hub's rate limit lasts for hours, unlike the HTTP 429 of other registries. */
+const hubLimit = /You have reached your (unauthenticated )?pull rate limit/;
+
+const dockerTargets = ["kind", "minikube"];
+const dockerRemedy =
+  "Orrery loads an image that Docker has, unless its tag is `latest` or it is for another architecture. Check the name, or " +
+  "provide the image under another tag with `docker pull`, `docker build` or `docker tag`";
 
 const waitingReasons = ["ErrImagePull", "ImagePullBackOff"];
 
@@ -13,12 +20,14 @@ const waitingReasons = ["ErrImagePull", "ImagePullBackOff"];
  *
  * @param events Warnings since the deployment began: earlier ones may be of an image that was pushed meanwhile
  * @param wanted Images of what is being deployed: pods of an earlier deployment may wait for others
+ * @param target Name of the cluster target
  * @returns an error text for the deployment that it has ended
  */
 export function refusedImageText(
   pods: readonly V1Pod[],
   events: readonly CoreV1Event[],
   wanted: ReadonlySet<string>,
+  target?: string,
 ): string | undefined {
   for (const pod of pods) {
     const container = waitingContainer(pod);
@@ -28,15 +37,16 @@ export function refusedImageText(
         reason === "Failed" &&
         uid === pod.metadata?.uid &&
         fieldPath?.endsWith(`{${container?.name}}`) === true &&
-        finalAnswers.test(message),
+        (finalAnswers.test(message) || hubLimit.test(message)),
     );
     const count = refusals.reduce((sum, event) => sum + (event.series?.count ?? event.count ?? 1), 0);
     if (container === undefined || count < 2) continue;
     const answer = (refusals.at(-1)?.message ?? "")
       .replace(/^Failed to pull image ".*?": /, "")
       .replace(/^rpc error: code = \w+ desc = /, "");
+    const remedy = target !== undefined && dockerTargets.includes(target) ? dockerRemedy : imageRemedy(container.name);
     const what = `${pod.metadata?.name} cannot start, because the cluster cannot pull the image ${container.image}`;
-    return `${what}: ${answer}\n  ${imageRemedy(container.name)}. Then run the command again.`;
+    return `${what}: ${answer}\n  ${remedy}. Then run the command again.`;
   }
   return undefined;
 }

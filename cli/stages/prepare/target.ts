@@ -65,7 +65,9 @@ export async function startClusterAndBuildImages(
   plan: Plan,
   session: Session,
 ) {
-  const ready = await module.prepare(settings, plan, workOptions(session));
+  const loadsFromDocker = module.takesImages && plan.traits.pullsImages;
+  const references = loadsFromDocker ? await (await import("./image-references.ts")).imageReferencesOf(plan) : [];
+  const ready = await module.prepare(settings, { ...plan, references }, workOptions(session));
   return { ...ready, pulumi: await preparePulumi(session), config };
 }
 

@@ -33,6 +33,7 @@ function waiting({ message = missing, count = 2, reason = "ImagePullBackOff" } =
 
 test.each([
   missing,
+  answers("429 Too Many Requests: toomanyrequests: You have reached your unauthenticated pull rate limit."),
   answers(
     `failed to resolve reference "${image}": pull access denied, repository does not exist or may require authorization`,
   ),
@@ -44,6 +45,12 @@ test.each([
   expect(refusedImageText(pods, events, new Set([image]))).toContain(
     `kv-0 cannot start, because the cluster cannot pull the image ${image}`,
   );
+});
+
+test("on kind and minikube, the remedy is to give the image to Docker", () => {
+  const textOn = (target: string) => refusedImageText(...waiting(), new Set([image]), target);
+  for (const target of ["kind", "minikube"]) expect(textOn(target)).toContain("`docker build`");
+  expect(textOn("context")).toContain("orrery images push");
 });
 
 test.each<[string, Parameters<typeof waiting>[0], string]>([

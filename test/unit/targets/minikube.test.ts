@@ -46,7 +46,11 @@ beforeEach(async () => {
   server = createServer(({ url }, response) => {
     const items = [{ spec: { template: { spec: { containers: [{ image: plugin }] } } } }];
     const isList = url?.endsWith("/kube-system/daemonsets");
+    const nodes = [
+      { metadata: { name: "orrery" }, status: { nodeInfo: { containerRuntimeVersion: "docker://28.5.1" } } },
+    ];
     response.setHeader("content-type", "application/json");
+    if (url === "/api/v1/nodes") return void response.end(JSON.stringify({ items: nodes }));
     response.end(JSON.stringify(isList ? { items } : { major: "1", minor: "34", gitVersion: "v1.34.0" }));
   });
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));

@@ -1,0 +1,13 @@
+import type { Plan } from "../../../components/plan.ts";
+import { versionsOf } from "../../../schema/upgrades.ts";
+import { sampleGraph } from "../../../stacks/sample.ts";
+import { needsOf } from "../../../targets/preflight/needs.ts";
+
+/** Returns the image references that an experiment contains itself, such as `image: mychain:dev`, including those of upgrades. */
+export async function imageReferencesOf({ experiment, traits }: Plan): Promise<string[]> {
+  const namedImage = "orrery.dev/named:sample";
+  const graph = await sampleGraph(experiment, { target: { ...traits, images: () => namedImage } });
+  const versions: readonly Readonly<Record<string, unknown>>[] = versionsOf(experiment);
+  const upgrades = versions.flatMap(({ image }) => (typeof image === "string" ? [image] : []));
+  return [...new Set([...needsOf(graph).images, ...upgrades])].filter((image) => image !== namedImage);
+}

@@ -1,0 +1,150 @@
+/** Brings images from registries, and images that only Docker has, to nodes that are Docker containers with containerd. */
+import { createHash } from "node:crypto";
+import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { KubeConfig } from "@kubernetes/client-node";
+import type { ImageArchive } from "../images/archive.ts";
+import { parseReference } from "../images/reference.ts";
+import { EnvironmentError } from "../schema/errors.ts";
+import { docker, ensureImage, hasImage, lastLine } from "../toolchain/docker-engine.ts";
+import type { OrreryHome } from "../toolchain/home.ts";
+import { buildHere, type PulledImage } from "./images.ts";
+import { answered, coreApi } from "./kube-client.ts";
+import type { Preparing } from "./module.ts";
+
+export interface DockerCluster {
+  readonly config: KubeConfig;
+  readonly home: OrreryHome;
+  /** Loads an archive into every node. */
+  readonly load: (image: ImageArchive) => Promise<void>;
+}
+
+interface Transfer extends DockerCluster, Preparing {
+  readonly architecture: string;
+  /** The image names that each node has, by the name of the node's container. */
+  readonly nodes: ReadonlyMap<string, readonly string[]>;
+}
+
+/**
+ * Pulls images with Docker's logins and mirrors, unless Docker has them, and loads them into the nodes. If Docker cannot provide
+ * an image, its substitute is built. The nodes pull an image without a substitute themselves, as they may have their own mirror.
+ */
+export async function loadPulledImages(
+  cluster: DockerCluster,
+  images: readonly PulledImage[],
+  preparing: Preparing,
+): Promise<void> {
+  // Kubernetes pulls the tag `latest` for every pod, even if the node has it.
+  const loadable = images.filter(({ reference }) => !parseReference(reference).name.endsWith(":latest"));
+  const transfer = loadable.length === 0 ? undefined : await inspectNodes(cluster, preparing);
+  if (transfer === undefined) return;
+  for (const { reference, otherwise } of loadable) {
+    const problem = await bringImage(reference, transfer);
+    if (problem === undefined) continue;
+    if (otherwise === undefined) {
+      preparing.progress.note(`the nodes have to pull ${reference} themselves: ${problem}`);
+      continue;
+    }
+    preparing.progress.note(`the image ${otherwise} is built here instead of ${reference}: ${problem}`);
+    const built = await buildHere([otherwise], preparing, cluster.home).catch((error: unknown) => {
+      if (!(error instanceof EnvironmentError)) throw error;
+      throw new EnvironmentError(
+        `The image ${reference} is unavailable (${problem}), and its substitute cannot be built: ${error.what}`,
+        `Check that \`docker pull ${reference}\` works; \`docker login\` raises Docker Hub's rate limit. ${error.fix}`,
+        { cause: error },
+      );
+    });
+    for (const image of built.images) await cluster.load(image);
+  }
+}
+
+/** Returns undefined if a node has another container runtime, as older minikube profiles do. */
+async function inspectNodes(cluster: DockerCluster, preparing: Preparing): Promise<Transfer | undefined> {
+  const { items } = await answered(cluster.config, () => coreApi(cluster.config).listNode());
+  const nodes = new Map<string, string[]>();
+  for (const { metadata: { name = "" } = {}, status } of items) {
+    if (!status?.nodeInfo?.containerRuntimeVersion.startsWith("containerd:")) return undefined;
+    nodes.set(name, (await succeed([...imagesCommand(name), "list", "--quiet"], preparing)).split("\n"));
+  }
+  return { ...cluster, ...preparing, nodes, architecture: items[0]?.status?.nodeInfo?.architecture ?? "" };
+}
+
+/** @returns why Docker cannot provide the image, or undefined if it can or if the nodes have the image already */
+async function bringImage(reference: string, transfer: Transfer): Promise<string | undefined> {
+  const { nodes, architecture, progress, signal } = transfer;
+  const { name } = parseReference(reference);
+  const isOnNodes = [...nodes.values()].every((names) => names.includes(name));
+  if (isOnNodes && (name.includes("@") || !(await hasImage(reference, { signal })))) return undefined;
+  const refusal = await ensureImage(reference, transfer);
+  if (refusal !== undefined) return refusal;
+  const format = "{{.Id}} {{.Architecture}}";
+  const [id = "", found] = (await succeed(["image", "inspect", "--format", format, reference], transfer)).split(" ");
+
+  // An archive cannot carry a digest, and a tag can move. The alias identifies both the name and the content.
+  const prefix = `orrery.dev/pulled-${createHash("sha256").update(name).digest("hex").slice(0, 12)}:`;
+  const alias = `${prefix}${id.replace("sha256:", "").slice(0, 12)}`;
+  const loadedBefore = [...nodes.values()].flat().filter((held) => held.startsWith(prefix));
+  const older = new Set(loadedBefore.filter((held) => held !== alias));
+  if (found !== architecture) {
+    const mismatch = `Docker has it for ${found}, and the nodes are ${architecture}`;
+    if (older.size > 0) throw outdated(reference, `${mismatch}.`);
+    return isOnNodes ? undefined : mismatch;
+  }
+  try {
+    if ([...nodes.values()].some((names) => !names.includes(alias))) await loadAs(alias, reference, transfer);
+    for (const node of nodes.keys()) {
+      await succeed([...imagesCommand(node), "tag", "--force", alias, name], transfer);
+      if (older.size > 0) await succeed([...imagesCommand(node), "remove", ...older], transfer);
+    }
+  } catch (error) {
+    if (!(error instanceof EnvironmentError)) throw error;
+    if (older.size > 0) throw outdated(reference, error.what);
+    // Docker before version 28 cannot export one platform of a multi-platform image from its containerd store.
+    progress.note(`the nodes have to pull ${reference} themselves: ${error.what}`);
+    return undefined;
+  }
+  if (older.size > 0) {
+    progress.note(`${reference} has changed; a deployed network keeps the previous image until its members restart`);
+  }
+  return undefined;
+}
+
+async function loadAs(alias: string, reference: string, transfer: Transfer): Promise<void> {
+  const { home, architecture, signal } = transfer;
+  await mkdir(home.images, { recursive: true });
+  const folder = await mkdtemp(join(home.images, "pulled-"));
+  const archive = join(folder, "image.tar");
+  try {
+    await succeed(["tag", reference, alias], transfer);
+    // Without --platform, the archive lists platforms whose layers were never pulled, and kind cannot load it.
+    const saved = await docker(["save", "--platform", `linux/${architecture}`, "--output", archive, alias], { signal });
+    if (saved.code !== 0) await succeed(["save", "--output", archive, alias], transfer);
+    await transfer.load({ reference: alias, archive });
+  } finally {
+    await docker(["rmi", "--no-prune", alias], {});
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+const outdated = (reference: string, reason: string): EnvironmentError =>
+  new EnvironmentError(
+    `The nodes have an outdated version of ${reference}, and the current one cannot be loaded: ${reason}`,
+    "Correct this, or delete the cluster, and run the command again.",
+  );
+
+const imagesCommand = (node: string): string[] => [
+  "exec",
+  "--privileged",
+  node,
+  "ctr",
+  "--namespace",
+  "k8s.io",
+  "images",
+];
+
+async function succeed(args: readonly string[], { signal }: Preparing): Promise<string> {
+  const result = await docker(args, { signal });
+  if (result.code === 0) return result.stdout.trim();
+  const fix = "Check `docker info` and `docker ps --all`.";
+  throw new EnvironmentError(`docker ${args.join(" ")} failed: ${lastLine(result)}.`, fix);
+}

@@ -1,0 +1,229 @@
+/** Plans and prepares experiments as on a Mac with kind, against stubs. Does not prove that Docker or a registry behaves like them. */
+import { readdirSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
+import { dirname } from "node:path";
+import type { V1Node } from "@kubernetes/client-node";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { planFor } from "../../../cli/stages/plan/plan.ts";
+import { imageReferencesOf } from "../../../cli/stages/prepare/image-references.ts";
+import { faultsNeed } from "../../../components/workload/run-spec.ts";
+import { parseReference } from "../../../images/reference.ts";
+import { compilerImages, upstreamImage } from "../../../images/table.ts";
+import { kindModule } from "../../../kind/connection.ts";
+import { kindPreflight } from "../../../kind/doctor.ts";
+import { kindKubeconfig } from "../../../kind/paths.ts";
+import { assemblyOf } from "../../../schema/assembled-image.ts";
+import { loadExperiment } from "../../../schema/load.ts";
+import { findImages, planImages } from "../../../targets/images.ts";
+import { imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
+import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
+import { silentProgress } from "../../../toolchain/progress.ts";
+import { examples } from "../../support/examples.ts";
+import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
+import { stubDocker } from "../../support/stub-docker.ts";
+
+vi.mock("../../../toolchain/network.ts", async (original) => ({
+  ...(await original<object>()),
+  unreachable: async () => undefined, // every registry answers
+}));
+
+beforeEach(() => {
+  vi.spyOn(process, "platform", "get").mockReturnValue("darwin");
+  vi.spyOn(process, "arch", "get").mockReturnValue("arm64");
+});
+afterEach(() => void vi.restoreAllMocks());
+
+const settings = { images: {}, options: {} };
+const node = {
+  metadata: { name: "node" },
+  status: {
+    nodeInfo: {
+      architecture: "arm64",
+      containerRuntimeVersion: "containerd://2.1.3",
+      kernelVersion: "6.10.14-linuxkit",
+    },
+    conditions: [{ type: "Ready", status: "True" }],
+  },
+} as V1Node;
+
+/** Repositories whose images contain arm64 programs. Check the build of a repository before you add it. */
+const multiArchitecture = [
+  "ethereum/client-go",
+  "grafana/grafana",
+  "ipfs/kubo",
+  "jaegertracing/jaeger",
+  "library/busybox",
+  "library/mongo",
+  "library/nats",
+  "library/postgres",
+  "otel/opentelemetry-collector",
+  "prom/prometheus",
+  "quorumengineering/quorum",
+  "rclone/rclone",
+];
+
+/** What differs from an example that runs with its published images: the substitutes, and the reasons for a refusal. */
+const expected: Readonly<Record<string, { substitutes?: string[]; refusals?: string[] }>> = {
+  "ceramic-anchoring.yaml": {
+    substitutes: ["docker.io/trufflesuite/ganache:v7.9.2"],
+    refusals: ["ceramicnetwork/ceramic-anchor-service"],
+  },
+  "cometbft.yaml": { substitutes: ["cometbft/cometbft:v0.38.21"] },
+  "known-bugs/cometbft-3406.yaml": { substitutes: ["cometbft/cometbft:v1.0.0-rc1"] },
+  "known-bugs/cometbft-5435.yaml": { substitutes: ["cometbft/cometbft:v0.38.21"] },
+  "known-bugs/etcd-14370.yaml": {
+    substitutes: ["quay.io/coreos/etcd:v3.4.16"],
+    refusals: ["clocks and disks", "power"],
+  },
+  "known-bugs/nats-7564.yaml": { refusals: ["power"] },
+  "custom-power.yaml": { refusals: ["power"] },
+};
+
+const knownBugs = readdirSync("examples/known-bugs").filter((file) => file.endsWith(".yaml"));
+const repositoryOf = (reference: string) => parseReference(reference).name.replaceAll(/^[^/]+\/|[:@].*/g, "");
+
+test.each([...examples, ...knownBugs.map((file) => `known-bugs/${file}`)])("the plan of %s", async (file) => {
+  const { home } = await stubDocker();
+  const loaded = await loadExperiment(`examples/${file}`);
+  const plan = await planFor({ name: "kind", settings }, loaded);
+  const { build, pull } = await planImages(settings, plan.images, silentProgress, { home });
+  const pulled = [...pull.map(({ reference }) => reference), ...(await imageReferencesOf(plan))];
+  const withoutArm64 = pulled.filter((reference) => !multiArchitecture.includes(repositoryOf(reference)));
+  const cluster = { version: "v1.34.0", nodes: [node], isLocal: true };
+  const imageChecks = await imageArchitectureChecks(plan.experiment, pulled, cluster);
+  expect(imageChecks.map(({ found }) => found.split(" ")[0])).toEqual(withoutArm64);
+  expect({
+    substitutes: build.flatMap((name) => upstreamImage(name) ?? []),
+    refusals: [
+      ...nodeChecks(plan.experiment, cluster).flatMap(({ name, status }) => (status === "ok" ? [] : name)),
+      ...(faultsNeed(plan.experiment, "own-file-system") ? ["power"] : []),
+      ...withoutArm64.map(repositoryOf),
+    ],
+  }).toEqual({ substitutes: [], refusals: [], ...expected[file] });
+});
+
+describe("preparing the cluster", () => {
+  const shell = upstreamImage("shell") ?? "";
+  const compilers = Object.values(compilerImages).map((image) => `${image} sha256:c0 arm64`);
+
+  async function setUp() {
+    const docker = await stubDocker();
+    const kubeconfig = kindKubeconfig(docker.home, "orrery");
+    await mkdir(dirname(kubeconfig), { recursive: true });
+    await writeKubeconfig(kubeconfig, "kind-orrery", await stubCluster({ items: { nodes: [node] } }));
+    /** Prepares some of an example's images, and returns the notes and the references that its pods would get. */
+    const prepare = async (file: string, images: (all: string[]) => string[], references: string[] = []) => {
+      const plan = await planFor({ name: "kind", settings }, await loadExperiment(`examples/${file}`));
+      const notes: string[] = [];
+      const progress = { ...silentProgress, note: (text: string) => void notes.push(text) };
+      const deployment = { ...plan, images: images(plan.images), references };
+      await kindModule.prepare(settings, deployment, { progress, signal: new AbortController().signal });
+      const found = await findImages(kindModule, settings, deployment.images);
+      return { notes: notes.join("\n"), deployed: deployment.images.map(found.images) };
+    };
+    const prepareOwn = async (...references: string[]) => (await prepare("kv.yaml", () => [], references)).notes;
+    const called = async (command: string) => (await docker.read("calls")).filter((call) => call.startsWith(command));
+    return { ...docker, prepare, prepareOwn, called };
+  }
+  const memberAndShell = (all: string[]) => all.filter((name) => assemblyOf(name) !== undefined || name === "shell");
+
+  test("builds CometBFT from its sources, and loads the pulled shell under its digest", async () => {
+    const { write, read, prepare, called } = await setUp();
+    await write("registry", ...compilers, `${shell} sha256:11 arm64`, "cometbft/cometbft:v0.38.21 sha256:22 arm64");
+    const { notes, deployed } = await prepare("cometbft.yaml", memberAndShell);
+    expect(notes).toContain("instead of cometbft/cometbft:v0.38.21: that image has no arm64 programs");
+    expect(deployed).toEqual([expect.stringMatching(/^orrery\.dev\/custom__cometbft-/), shell]);
+    expect(await read("node")).toEqual(expect.arrayContaining([deployed[0], parseReference(shell).name]));
+    expect(await called("save --platform linux/arm64")).toHaveLength(1);
+    await write("calls");
+    await prepare("cometbft.yaml", memberAndShell);
+    expect([await called("pull"), await called("save")]).toEqual([[], []]);
+  });
+
+  test.each([
+    ["is refused", [], "toomanyrequests"],
+    ["is only for amd64", ["ethereum/client-go:v1.13.15 sha256:33 amd64"], "Docker has it for amd64"],
+  ])("builds the substitute of an image that %s", async (_, published, reason) => {
+    const { write, read, prepare } = await setUp();
+    await write("registry", ...compilers, ...published);
+    const { notes, deployed } = await prepare("geth-clique.yaml", (all) => all.slice(0, 1));
+    expect(notes).toContain(`instead of ethereum/client-go:v1.13.15: ${reason}`);
+    expect(deployed).toEqual([expect.stringMatching(/^orrery\.dev\/custom__geth-/)]);
+    expect(await read("node")).toEqual(deployed);
+  });
+
+  test("names both reasons if the substitute cannot be built either", async () => {
+    const { write, prepare } = await setUp();
+    await write("registry", ...compilers);
+    await write("failing", "^buildx build");
+    await expect(prepare("geth-clique.yaml", (all) => all.slice(0, 1))).rejects.toThrow(
+      /unavailable \(toomanyrequests\), and its substitute cannot be built.*stub failure.*docker login/s,
+    );
+  });
+
+  test("loads an image of `docker build`, and again whenever its tag has moved", async () => {
+    const { write, read, prepareOwn, called } = await setUp();
+    for (const [id, loads] of [
+      ["aa", 1],
+      ["aa", 1],
+      ["bb", 2],
+      ["aa", 3],
+    ] as const) {
+      await write("engine", `mychain:dev sha256:${id} arm64`);
+      await prepareOwn("mychain:dev");
+      expect(await called("save")).toHaveLength(loads);
+      expect((await called("exec")).findLast((call) => call.includes(" tag "))).toMatch(
+        new RegExp(`:${id} docker.io/library/mychain:dev$`),
+      );
+    }
+    expect(await read("node")).toContain("docker.io/library/mychain:dev");
+    expect(await called("pull")).toEqual([]);
+  });
+
+  test("never leaves an outdated image in place of one that cannot be loaded", async () => {
+    const { write, prepareOwn } = await setUp();
+    await write("engine", "mychain:dev sha256:aa arm64");
+    await prepareOwn("mychain:dev");
+    await write("engine", "mychain:dev sha256:bb amd64");
+    await expect(prepareOwn("mychain:dev")).rejects.toThrow(/outdated version of mychain:dev.*for amd64/);
+    await write("engine", "mychain:dev sha256:bb arm64");
+    await write("failing", "^save");
+    await expect(prepareOwn("mychain:dev")).rejects.toThrow(/outdated version of mychain:dev.*stub failure/);
+  });
+
+  test("saves without --platform for an older Docker", async () => {
+    const { write, read, prepareOwn } = await setUp();
+    await write("engine", "mychain:dev sha256:aa arm64");
+    await write("failing", "^save --platform");
+    expect(await prepareOwn("mychain:dev")).toBe("");
+    expect(await read("node")).toContain("docker.io/library/mychain:dev");
+  });
+
+  test("leaves to the nodes what Docker cannot pull or export, and the tag latest", async () => {
+    const { write, read, prepareOwn, called } = await setUp();
+    await write("engine", "nats:2 sha256:aa arm64");
+    await write("failing", "^save");
+    expect(await prepareOwn("kind-registry:5000/node:1", "nats:2", "redis")).toMatch(
+      /pull kind-registry:5000\/node:1 themselves: toomanyrequests\n.*pull nats:2 themselves: .*stub failure\.$/,
+    );
+    expect(await called("pull")).toEqual(["pull --quiet kind-registry:5000/node:1"]);
+    expect(await read("node")).toEqual([]);
+  });
+});
+
+test("an image reference in an experiment is passed to the target", async () => {
+  const { experiment } = await loadExperiment("examples/kv.yaml");
+  const changed = { ...experiment, network: { ...experiment.network, image: "mychain:dev" } };
+  const plan = await planFor({ name: "kind", settings }, { experiment: changed as typeof experiment });
+  expect(await imageReferencesOf(plan)).toEqual(["mychain:dev"]);
+});
+
+test("a virtual machine of 6 GiB is enough, although it reports less", async () => {
+  await stubDocker();
+  const checks = await kindPreflight(settings);
+  expect(checks.find(({ name }) => name === "docker resources")).toMatchObject({
+    status: "ok",
+    found: "4 CPUs, 5.8 GiB",
+    needed: "3 CPUs, 6 GiB",
+  });
+});
