@@ -87,9 +87,13 @@ export async function writeBaseline(folder: string, baseline: Baseline): Promise
 export async function readBaseline(folder: string, name: string): Promise<Baseline | undefined> {
   requireName(name);
   const file = fileOf(folder, name);
-  if (!existsSync(file)) return undefined;
+  return existsSync(file) ? parseBaseline(await readFile(file, "utf8"), file, name) : undefined;
+}
+
+/** @throws InputError that names `file` when the text is damaged or of another version */
+export function parseBaseline(text: string, file: string, name: string): Baseline {
   try {
-    const baseline = baselineSchema.parse(JSON.parse(await readFile(file, "utf8")));
+    const baseline = baselineSchema.parse(JSON.parse(text));
     const runs = baseline.runs.map((run) => ({ ...run, conditions: todaysConditions(run.conditions) }));
     return { ...baseline, runs };
   } catch (error) {

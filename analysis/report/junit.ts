@@ -13,35 +13,56 @@ interface Case {
   readonly text: string;
 }
 
+export interface JunitSuite {
+  readonly name: string;
+  readonly cases: readonly Case[];
+  readonly seconds: number;
+  readonly started: string | null;
+  readonly properties: Readonly<Record<string, string>>;
+}
+
 /**
  * A summary as JUnit XML, as GitLab, Jenkins and GitHub actions read it: validity checks, objectives and properties are
  * suites of test cases. In an invalid run, the objectives and the properties that held are skipped, since they decide nothing.
  * A reason that belongs to no listed check is a case of its own.
  */
-export function renderJunit(summary: Summary): string {
-  const { experiment, run, verdict, system, target, started, phases } = summary;
+export const renderJunit = (summary: Summary): string =>
+  renderSuites(`orrery ${summary.experiment} ${summary.run}`, junitSuites(summary), loadSeconds(summary));
+
+export const loadSeconds = ({ phases }: Summary): number =>
+  phases === null ? 0 : (phases.warmup_ms + phases.measure_ms) / 1000;
+
+export function junitSuites(summary: Summary): JunitSuite[] {
+  const { experiment, run, verdict, system, target, started } = summary;
   const suites = {
     validity: validityCases(summary),
     objectives: objectiveCases(summary),
     ...(summary.properties && { properties: summary.properties.map((property) => propertyCase(property, summary)) }),
   };
-  const time = phases === null ? 0 : (phases.warmup_ms + phases.measure_ms) / 1000;
+  return Object.entries(suites).map(([title, cases]) => ({
+    name: `${experiment} ${title}`,
+    cases,
+    seconds: loadSeconds(summary),
+    started,
+    properties: { conclusion: sentence(conclusion(summary)), run, verdict, system, target },
+  }));
+}
+
+/** Renders suites as one JUnit document. */
+export function renderSuites(name: string, suites: readonly JunitSuite[], seconds: number): string {
+  return html`<?xml version="1.0" encoding="UTF-8"?>
+<testsuites name="${name}"${countsOf(suites.flatMap(({ cases }) => cases))} time="${seconds}">
+${suites.map(renderSuite)}</testsuites>
+`.text;
+}
+
+function renderSuite({ name, cases, seconds, started, properties }: JunitSuite): Html {
   const when = started === null ? nothing : html` timestamp="${started.slice(0, 19)}"`;
-  const properties = Object.entries({ conclusion: sentence(conclusion(summary)), run, verdict, system, target }).map(
-    ([name, value]) => html`<property name="${name}" value="${value}"/>\n`,
-  );
-  const parts = Object.entries(suites).map(([title, cases]) => {
-    const name = `${experiment} ${title}`;
-    return html`<testsuite name="${name}"${countsOf(cases)} time="${time}"${when}>
+  return html`<testsuite name="${name}"${countsOf(cases)} time="${seconds}"${when}>
 <properties>
-${properties}</properties>
+${Object.entries(properties).map(([key, value]) => html`<property name="${key}" value="${value}"/>\n`)}</properties>
 ${cases.map((one) => html`<testcase name="${one.name}" classname="${name}" time="0">${resultOf(one)}</testcase>\n`)}</testsuite>
 `;
-  });
-  return html`<?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="orrery ${experiment} ${run}"${countsOf(Object.values(suites).flat())} time="${time}">
-${parts}</testsuites>
-`.text;
 }
 
 function countsOf(cases: readonly Case[]): Html {

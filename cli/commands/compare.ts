@@ -2,22 +2,25 @@ import { writeFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { type CompareNamedOptions, compareNamed } from "../../analysis/compare/comparison-input.ts";
-import { parseThreshold } from "../../analysis/compare/metrics.ts";
 import { renderComparison, renderComparisonMarkdown } from "../../analysis/compare/text.ts";
 import { compareStudies } from "../../analysis/study/compare.ts";
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
 import type { Comparison, ComparisonOutcome } from "../../schema/comparison.ts";
 import { exitCodes, refusal } from "../../schema/errors.ts";
+import {
+  allowOption,
+  type ComparisonOptions,
+  comparisonSettings,
+  metricOption,
+  thresholdOption,
+} from "../terminal/comparison-options.ts";
 import { listed } from "../terminal/options.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
-interface CompareCommandOptions extends ResultsOptions {
+interface CompareCommandOptions extends ResultsOptions, ComparisonOptions {
   readonly baselines: string;
   readonly baseline?: readonly string[];
-  readonly threshold?: readonly string[];
-  readonly metric?: readonly string[];
-  readonly allow?: readonly string[];
   readonly leaveOutInvalid?: boolean;
   readonly markdown?: string;
   readonly output?: string;
@@ -34,13 +37,9 @@ const comparisonExitCodes: Readonly<Record<ComparisonOutcome, number>> = {
 export const command = new Command()
   .argument("<runs...>", "baseline, then candidate; each is a run, comma-separated runs, a saved baseline or a study")
   .option("-b, --baseline <runs>", "baseline runs; all arguments are then candidate runs", listed)
-  .option(
-    "--threshold <metric=change>",
-    "smallest change that counts as a regression, e.g. get.latency.p99=10%, *.rate=2%, success_ratio=0.5pp",
-    listed,
-  )
-  .option("--metric <name>", "compare only these metrics; * is a wildcard", listed)
-  .option("--allow <condition>", "allow the runs to differ in this setting, e.g. network.replicas", listed)
+  .option(...thresholdOption)
+  .option(...metricOption)
+  .option(...allowOption)
   .option("--leave-out-invalid", "skip invalid runs")
   .option("--markdown <file>", "also write the comparison as Markdown")
   .option("--output <file>", "path of comparison.json (default: in the candidate's latest run folder)")
@@ -103,11 +102,7 @@ function sidesOf(
   return [[first], [second]];
 }
 
-function settingsOf(options: CompareCommandOptions): CompareNamedOptions {
-  return {
-    leaveOutInvalid: options.leaveOutInvalid === true,
-    thresholds: (options.threshold ?? []).map(parseThreshold),
-    ...(options.metric === undefined ? {} : { metrics: options.metric }),
-    ...(options.allow === undefined ? {} : { allow: options.allow }),
-  };
-}
+const settingsOf = (options: CompareCommandOptions): CompareNamedOptions => ({
+  ...comparisonSettings(options),
+  leaveOutInvalid: options.leaveOutInvalid === true,
+});

@@ -1,0 +1,62 @@
+import { resolve } from "node:path";
+import { findStudy, readStudy, studyFolder, writeStudy } from "../../analysis/study/folders.ts";
+import { writeStudyReports } from "../../analysis/study/reports.ts";
+import { hasTwins, type LoadedStudy } from "../../schema/study/load.ts";
+import type { StudyRecord } from "../../schema/study/record.ts";
+import type { ResultsOptions, Session } from "../terminal/session.ts";
+
+export interface StudyOptions extends ResultsOptions {
+  readonly found: string;
+  readonly anew?: boolean;
+  readonly budget?: number;
+  readonly destroy?: boolean;
+}
+
+/** Makes the runs that are missing, and the reports of all there are, also when it is interrupted. */
+export async function runOrResume(
+  study: LoadedStudy,
+  file: string,
+  options: StudyOptions,
+  session: Session,
+): Promise<{ readonly record: StudyRecord; readonly page: string }> {
+  const { runStudy, isComplete, newRecord } = await import("./study.ts"); // loads Pulumi, slowly
+  const { runSearch, searchesFaults } = await import("./fault-search.ts");
+  const { StudyRuns } = await import("./study-runs.ts");
+  const results = resolve(options.results);
+  const earlier = await unfinished(study, results, options);
+  let record = earlier !== undefined && !isComplete(study, earlier) ? earlier : newRecord(study, new Date());
+  const folder = studyFolder(results, record);
+  const runner = new StudyRuns(study, options, results, session, record === earlier ? earlier : undefined);
+  const save = async (changed: StudyRecord): Promise<void> => {
+    const { wasDeployed = runner.wasDeployed } = changed;
+    record = { ...changed, ...(wasDeployed === undefined ? {} : { wasDeployed }) };
+    await writeStudy(folder, record);
+  };
+  try {
+    const { console } = session;
+    const means = { runner, save, console, now: () => new Date(), budgetMs: options.budget };
+    if (searchesFaults(study)) await runSearch(study, record, { ...means, folder: options.found, file });
+    else await runStudy(study, record, means);
+    // A fault search and twins leave a damaged network.
+    await runner.close(
+      options.destroy === true || searchesFaults(study) || hasTwins(study),
+      record.wasDeployed === true,
+    );
+  } finally {
+    session.console.settle();
+    if (record.runs.length > 0) await writeStudyReports(folder, record);
+    if (session.signals.command.aborted) session.console.info("run the same command to resume this study");
+  }
+  return { record, page: resolve(folder, "study.html") };
+}
+
+/** The newest record of this study, if it is of the same experiment. */
+async function unfinished(
+  { name, digest, base }: LoadedStudy,
+  results: string,
+  { anew }: StudyOptions,
+): Promise<StudyRecord | undefined> {
+  const folder = anew === true ? undefined : await findStudy(results, `${base.experiment.name}/${name}`);
+  const record = folder === undefined ? undefined : await readStudy(folder);
+  return record?.digest === digest ? record : undefined;
+}
