@@ -20,7 +20,7 @@ const floors = {
   eks: ["targets", ...cluster],
   stacks: ["targets", "components", "schema"],
   library: ["targets", "components", "analysis", "workloads/core", "schema"],
-  ci: ["stacks", "eks", "targets", "components", "images", "toolchain", "schema"],
+  ci: ["stacks", "eks", "targets", "components", "analysis", "images", "toolchain", "schema"],
   cli: [".*"],
 };
 

@@ -43,7 +43,7 @@ export const verbGroups: Readonly<Record<string, Readonly<Record<string, string>
     "render [options] <experiment...>": "write an experiment's Kubernetes manifests; needs no cluster",
     "init [options] <experiment...>": "create an experiment's stack and root secret for the pulumi CLI",
     "env [options]": 'print environment variables for the pulumi CLI: eval "$(npx orrery env)"',
-    "ci <command>": "preview deployment changes on a pull request",
+    "ci <command>": "run experiments in a CI job, and preview what a pull request changes",
     "conformance [options] <system> <url>":
       "test the operations of a system or an experiment file against a running server",
     "schema [options]": "print the JSON Schema of experiments, including systems from orrery.config.ts",

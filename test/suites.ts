@@ -143,7 +143,7 @@ export const suites = {
     include: integration("native", "native-lint"),
     covers: [
       ...["nodes/kv", "nodes/mesh", "nodes/fault-agent", "nodes/quorum", "nodes/dht", "toolchain/cmd", "test/tools"],
-      ...["**/*.{rs,go}", ".github"],
+      ...["**/*.{rs,go}", ".github", "action.yml", "ci/*.yml"],
     ],
   },
 
@@ -170,6 +170,12 @@ export const suites = {
     include: e2e("error-recovery", "context", "stored-data"),
     setup: ["cluster"],
     covers: ["components/kubernetes", "cli/{stages,pulumi,journal,studies}", "stacks", "targets"],
+  },
+  action: {
+    level: "all",
+    include: e2e("action"),
+    setup: ["cluster"],
+    covers: ["action.yml", "ci/job-*.ts", "cli/ci-job.ts"],
   },
   "quorum-variants": {
     level: "all",

@@ -18,12 +18,22 @@ import { runningCluster, targetNames } from "../../targets/registry.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { kubernetesPlugin } from "../../toolchain/pulumi.ts";
 import { sourceRoot } from "../../toolchain/source-root.ts";
+import type { JobOptions } from "../ci-job.ts";
 import { stackName, withStoredOptions } from "../pulumi/find-stack.ts";
 import { projectFolder } from "../pulumi/project.ts";
 import { ExperimentStack } from "../pulumi/stack.ts";
 import { fileConfig } from "../pulumi/stack-file.ts";
 import { chooseTarget, preparePulumi, targetName } from "../stages/prepare/target.ts";
-import { type CommonOptions, openSession, type Session, targetCommand, workOptions } from "../terminal/session.ts";
+import { allowOption, metricOption, thresholdOption } from "../terminal/comparison-options.ts";
+import { wholeNumber } from "../terminal/options.ts";
+import {
+  type CommonOptions,
+  openSession,
+  type Session,
+  setOption,
+  targetCommand,
+  workOptions,
+} from "../terminal/session.ts";
 
 interface PreviewOptions extends CommonOptions {
   readonly base: string;
@@ -39,6 +49,24 @@ interface CommentOptions extends CommonOptions {
 
 /** The folder whose experiments are compared: this project or, for a command given elsewhere, the one it is given in. */
 const folder = relative(projectFolder, process.cwd()).startsWith("..") ? process.cwd() : projectFolder;
+
+const run = targetCommand("run")
+  .description("run experiments and studies on new networks, compare them with baselines, and write reports for CI")
+  .argument("[files...]", "experiment files, study files or glob patterns; each must match a file")
+  .option(...setOption)
+  .option("--runs <count>", "runs of each experiment (default: as many as its baseline has, or 1)", wholeNumber)
+  .option("-b, --base <ref>", "read the baselines from this branch, tag or commit instead of the working tree")
+  .option("--baselines <folder>", "baselines folder", "baselines")
+  .option(...thresholdOption)
+  .option(...metricOption)
+  .option(...allowOption)
+  .option("-o, --results <folder>", "results folder; also receives summary.md and junit.xml", "results")
+  .option("--summary <file>", "append the summary to this file", process.env.GITHUB_STEP_SUMMARY || undefined)
+  .option("--outputs <file>", "append the outputs to this file as name=value", process.env.GITHUB_OUTPUT || undefined)
+  .action(async (patterns: string[], options: JobOptions) => {
+    const { runJob } = await import("../ci-job.ts"); // loads the reports, slowly
+    await runJob(patterns, options, openSession(options));
+  });
 
 const preview = targetCommand("preview")
   .description("diff each stack against the base commit, on all targets or the selected one; needs no credentials")
@@ -155,8 +183,8 @@ const comment = new Command("comment")
     session.console.result(text, outcome);
   });
 
-/** `orrery ci`: previews of pull requests. */
-export const command = new Command().addCommand(preview).addCommand(graphs).addCommand(comment);
+/** `orrery ci`: experiments in CI jobs, and previews of pull requests. */
+export const command = new Command().addCommand(run).addCommand(preview).addCommand(graphs).addCommand(comment);
 
 /** Every example there is now or was at the base commit; without such a folder, every experiment that git knows. */
 async function examples(base: string): Promise<string[]> {

@@ -31,7 +31,7 @@ const exampleNames = readdirSync(join(sourceRoot, "examples"))
 /** `orrery new [system]`: a first experiment, and what a project needs around it. */
 export const command = new Command()
   .argument("[system]", `system under test, or example: ${exampleNames.join(", ")}`, firstSystem)
-  .option("--workflow", "add a GitHub workflow that previews what a pull request changes")
+  .option("--workflow", "add GitHub workflows that preview pull requests and run the experiment")
   .option("--json", "print the file names as JSON")
   .action(async (system: string, options: NewOptions) => {
     const { console } = openSession(options);
@@ -40,12 +40,14 @@ export const command = new Command()
       throw refusal("system", `there is no system or example ${JSON.stringify(system)}.`, fix);
     }
     const project = packageFolder(process.cwd());
-    const [experiment, workflow] = [`${system}.yaml`, ".github/workflows/preview.yml"];
+    const experiment = `${system}.yaml`;
     const included = [...example(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
     const files = new Map([[resolve(experiment), firstExperiment(experiment)]]);
     for (const file of included) files.set(resolve(file), example(file));
     if (options.workflow === true) {
-      files.set(join(project, workflow), await readFile(join(sourceRoot, "ci/workflow.yml"), "utf8"));
+      const folder = join(project, ".github/workflows");
+      files.set(join(folder, "preview.yml"), await readFile(join(sourceRoot, "ci/workflow.yml"), "utf8"));
+      files.set(join(folder, "orrery.yml"), await runWorkflow(relative(project, resolve(experiment))));
     }
     refuseToReplace([...files.keys()]);
     const manifest = join(project, "package.json");
@@ -76,6 +78,13 @@ function firstExperiment(file: string): string {
   const schema = relative(process.cwd(), join(sourceRoot, "schema/experiment.schema.json"));
   const text = example(file).replace(/^# yaml-language-server:.*\n/, "");
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
+}
+
+/** Returns the workflow that runs an experiment for pull requests and every night. */
+async function runWorkflow(experiment: string): Promise<string> {
+  const template = await readFile(join(sourceRoot, "ci/run-workflow.yml"), "utf8");
+  const pattern = experiment.replaceAll(/\s/g, "?"); // the action splits its input at white space
+  return template.replaceAll("EXPERIMENT", () => JSON.stringify(pattern));
 }
 
 /** The npm packages that files of the examples import, in the versions that Orrery itself depends on. */

@@ -1,12 +1,16 @@
-import { readdir } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rm, symlink, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { expect, type TestContext, test } from "vitest";
+import { stringify } from "yaml";
 import { compilerFlags } from "../../toolchain/go-build.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { tools } from "../../toolchain/versions.ts";
+import { action } from "../support/action.ts";
 import { execute } from "../support/cli.ts";
 import { describeExtended } from "../support/extended.ts";
 import { goEnvironment } from "../support/go.ts";
+import { git } from "../support/repository.ts";
 
 /** The tests of the parts that are not TypeScript, by their own runners; compiled into the user's tool cache. */
 const home = OrreryHome.fromEnvironment();
@@ -49,11 +53,37 @@ describeExtended("programs that take long to compile", () => {
   test("the member of a DHT network: go test", { timeout }, goTest("nodes/dht", ["."]));
 });
 
-test("the workflows: actionlint", { timeout }, async ({ signal }) => {
-  const folder = ".github/workflows";
+async function actionlint(folder: string, signal: AbortSignal) {
   const files = (await readdir(folder)).map((name) => resolve(folder, name));
   expect(files.length).toBeGreaterThan(1);
   const options = { cwd: "test/tools", env: goEnvironment, signal };
   const { code, stdout, stderr } = await execute("go", ["tool", "actionlint", ...files], options);
-  expect(code, stdout + stderr).toBe(0);
+  return { code, output: stdout + stderr };
+}
+
+test("the workflows: actionlint", { timeout }, async ({ signal }) => {
+  const { code, output } = await actionlint(".github/workflows", signal);
+  expect(code, output).toBe(0);
+});
+
+test("the action and the workflows of a new project: actionlint", { timeout }, async ({ signal, onTestFinished }) => {
+  const project = await mkdtemp(join(tmpdir(), "orrery-workflows-"));
+  onTestFinished(() => rm(project, { recursive: true }));
+  git(project, "init", "--quiet");
+  await execute(process.execPath, [resolve("cli/orrery.js"), "new", "--workflow"], { cwd: project });
+  await mkdir(join(project, "node_modules"));
+  await symlink(resolve("."), join(project, "node_modules/orrery"));
+  const folder = join(project, ".github/workflows");
+
+  // actionlint does not check the steps of an action, so they are wrapped in a reusable workflow.
+  const inputs = Object.fromEntries(Object.keys(action.inputs).map((name) => [name, { type: "string" }]));
+  const outputs = Object.fromEntries(Object.entries(action.outputs).map(([name, { value }]) => [name, value]));
+  const job = { "runs-on": "ubuntu-latest", outputs, steps: action.runs.steps };
+  await writeFile(join(folder, "steps.yml"), stringify({ on: { workflow_call: { inputs } }, jobs: { job } }));
+  const { code, output } = await actionlint(folder, signal);
+  expect(code, output).toBe(0);
+
+  const misspelled = { "runs-on": "ubuntu-latest", steps: [{ uses: "./node_modules/orrery", with: { file: "a" } }] };
+  await writeFile(join(folder, "misspelled.yml"), stringify({ on: "push", jobs: { misspelled } }));
+  expect((await actionlint(folder, signal)).output).toContain('input "file" is not defined in action "Orrery"');
 });

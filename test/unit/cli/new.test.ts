@@ -1,7 +1,9 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { parse } from "yaml";
+import orreryPackage from "../../../package.json" with { type: "json" };
 import { loadExperiment } from "../../../schema/load.ts";
 import { execute } from "../../support/cli.ts";
 
@@ -32,6 +34,19 @@ test("nothing is written where one of the files is there", async () => {
   expect(code).toBe(3);
   expect(stderr).toContain("preview.yml: already exists and will not be overwritten.");
   expect(await readdir(cwd)).toEqual(before);
+});
+
+test("--workflow adds the preview, and jobs that run the experiment with the packaged action", async () => {
+  await writeFile(join(cwd, "package.json"), "{}");
+  const folder = join(cwd, "my networks");
+  await mkdir(folder);
+  await execute(process.execPath, [resolve("cli/orrery.js"), "new", "mesh", "--workflow"], { cwd: folder });
+  const written = (name: string) => readFile(join(cwd, ".github/workflows", name), "utf8");
+  expect(await written("preview.yml")).toBe(await readFile("ci/workflow.yml", "utf8"));
+  const { jobs } = parse(await written("orrery.yml"));
+  const step = { uses: "./node_modules/orrery", with: { files: "my?networks/mesh.yaml" } };
+  expect([jobs["pull-request"].steps.at(-1), jobs.nightly.steps.at(-1)]).toMatchObject([step, step]);
+  expect(orreryPackage.files).toEqual(expect.arrayContaining(["action.yml", "ci/*.yml"]));
 });
 
 test("a CometBFT network takes at most 50 lines of YAML, 15 lines of script and no connector", async () => {

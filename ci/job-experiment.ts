@@ -1,0 +1,121 @@
+import { type CompareOptions, compareRuns } from "../analysis/compare/compare.ts";
+import { headline, renderComparisonMarkdown } from "../analysis/compare/text.ts";
+import { conclusion } from "../analysis/report/conclusion.ts";
+import { plural, sentence } from "../analysis/report/format.ts";
+import { renderMarkdown } from "../analysis/report/markdown.ts";
+import { isBroken } from "../analysis/report/requirements.ts";
+import type { Baseline, RunRecord } from "../schema/comparison.ts";
+import { InputError, messageOf, RunFailure } from "../schema/errors.ts";
+import type { Summary } from "../schema/summary.ts";
+import { type FileResult, noResult, worstVerdict } from "./job-result.ts";
+
+export interface JudgedRun {
+  readonly summary: Summary;
+  readonly record: RunRecord;
+}
+
+/** Runs one experiment on a cluster. */
+export interface ExperimentRunner {
+  /** Deploys a new network and runs the experiment on it. */
+  run(): Promise<JudgedRun>;
+  /** Destroys the network that `run` deployed, also if `run` threw. */
+  destroy(): Promise<void>;
+}
+
+export interface ExperimentJob {
+  readonly file: string;
+  /** The baselines of this experiment. */
+  readonly baselines: readonly Baseline[];
+  /** Defaults to the size of the largest baseline, because a single run cannot show a regression. */
+  readonly runs?: number | undefined;
+  readonly comparison: CompareOptions;
+}
+
+type Finding = Pick<FileResult, "verdict" | "reason" | "details">;
+
+/**
+ * Runs an experiment until it has enough passing runs or one does not pass, and compares it with its baselines.
+ * An invalid run is repeated once. Errors are returned as a result.
+ */
+export async function checkExperiment(job: ExperimentJob, runner: ExperimentRunner): Promise<FileResult> {
+  const wanted = job.runs ?? Math.max(1, ...job.baselines.map(({ runs }) => runs.length));
+  const passed: RunRecord[] = [];
+  const repeated: Summary[] = [];
+  let last: Summary | undefined;
+
+  const attempt = async (): Promise<JudgedRun> => {
+    const run = await runner.run().catch((error: unknown) => destroyAndRethrow(runner, error));
+    last = run.summary;
+    await runner.destroy();
+    return run;
+  };
+  const resultOf = (findings: readonly Finding[]): FileResult => ({
+    file: job.file,
+    verdict: worstVerdict(findings),
+    reason: findings.map(({ reason }) => reason).join(" "),
+    repeated,
+    run: last,
+    details: findings.flatMap(({ details }) => details),
+  });
+
+  try {
+    while (true) {
+      let run = await attempt();
+      if (isRepeatable(run.summary)) {
+        repeated.push(run.summary);
+        run = await attempt();
+      }
+      const finding = runFinding(run.summary);
+      if (finding.verdict !== "pass") return resultOf([finding]);
+      passed.push(run.record);
+      const comparisons = job.baselines.map((baseline) => compareWith(baseline, passed, job.comparison));
+      if (passed.length < wanted && comparisons.every(({ isComparable }) => isComparable)) continue;
+      const count = `${plural(passed.length, "run")} passed${comparisons.length === 0 ? "; there is no baseline" : ""}.`;
+      return resultOf([{ ...finding, reason: `${finding.reason} ${count}` }, ...comparisons]);
+    }
+  } catch (error) {
+    const findings = last === undefined || last.verdict === "pass" ? [] : [runFinding(last)];
+    return { ...resultOf([noResult(job.file, messageOf(error)), ...findings]), error };
+  }
+}
+
+async function destroyAndRethrow(runner: ExperimentRunner, error: unknown): Promise<never> {
+  await runner.destroy().catch((second: unknown) => {
+    throw new RunFailure(`${messageOf(error)}\nThe network could not be destroyed either: ${messageOf(second)}`);
+  });
+  throw error;
+}
+
+/** A passing second attempt must not hide a violation that the invalid run found. */
+const isRepeatable = (summary: Summary): boolean => summary.verdict === "invalid" && !hasViolation(summary);
+
+const hasViolation = ({ properties = [] }: Summary): boolean => properties.some(isBroken);
+
+function runFinding(summary: Summary): Finding {
+  const isKept = summary.verdict === "invalid" && hasViolation(summary);
+  return {
+    verdict: summary.verdict,
+    reason: `${sentence(conclusion(summary))}${isKept ? " It was not repeated, because it found a violation." : ""}`,
+    details: [renderMarkdown(summary)],
+  };
+}
+
+function compareWith(
+  baseline: Baseline,
+  runs: readonly RunRecord[],
+  options: CompareOptions,
+): Finding & { readonly isComparable: boolean } {
+  try {
+    const comparison = compareRuns(baseline, { runs }, options);
+    return {
+      verdict: comparison.outcome === "regression" ? "fail" : comparison.outcome,
+      reason: `Baseline ${baseline.name}: ${headline(comparison)}.`,
+      details: [renderComparisonMarkdown(comparison)],
+      isComparable: true,
+    };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    const reason = `Baseline ${baseline.name} is not comparable: ${error.message}`;
+    return { verdict: "inconclusive", reason, details: [], isComparable: false };
+  }
+}

@@ -1,0 +1,176 @@
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { analyse } from "../../../analysis/summary.ts";
+import { checkExperiment, type ExperimentJob } from "../../../ci/job-experiment.ts";
+import { publishJob, writeJobReports } from "../../../ci/job-reports.ts";
+import { type FileResult, noResult, worstVerdict } from "../../../ci/job-result.ts";
+import { type Baseline, baselineVersion } from "../../../schema/comparison.ts";
+import type { Summary } from "../../../schema/summary.ts";
+import { makeRunFolder, type RunOptions } from "../../support/results.ts";
+import { runRecord } from "../compare/support.ts";
+
+const folder = await mkdtemp(join(tmpdir(), "orrery-job-"));
+afterAll(() => rm(folder, { recursive: true }));
+
+async function judged(run: string, objectives: NonNullable<RunOptions["objectives"]>): Promise<Summary> {
+  const options = { run, objectives, ratePerSecond: 50, warmupMs: 1_000, measureMs: 5_000, killAtMs: null };
+  await makeRunFolder(join(folder, run), options);
+  return (await analyse(join(folder, run))).summary;
+}
+
+const pass = await judged("20260115-120000", [{ metric: "success_ratio", min: 0.9 }]);
+const fail = await judged("20260115-120001", [{ metric: "success_ratio", max: 0.5 }]);
+const invalid = await judged("20260115-120002", [{ metric: "get.latency.p99", max: "10s" }]);
+
+const latencyRecord = (run: string, ms: number) => runRecord(run, { "get.latency.p50": ms });
+
+const baseline: Baseline = {
+  schema: baselineVersion,
+  name: "main",
+  set: "2026-01-01T00:00:00.000Z",
+  runs: [0, 1, 2, 3].map((index) => latencyRecord(`before-${index}`, 10 + index / 100)),
+  latency: {},
+  timeline: [],
+};
+
+/** Checks an experiment whose runs end as scripted, and records the calls to the runner. */
+async function check(script: readonly (Summary | Error)[], job: Partial<ExperimentJob> = {}, latencyMs = 10) {
+  const calls: string[] = [];
+  const pending = [...script];
+  const result = await checkExperiment(
+    { file: "kv.yaml", baselines: [], comparison: {}, ...job },
+    {
+      async run() {
+        calls.push("run");
+        const summary = pending.shift() ?? new Error("one run too many");
+        if (summary instanceof Error) throw summary;
+        return { summary, record: latencyRecord(`now-${calls.length}`, latencyMs + calls.length / 1_000) };
+      },
+      destroy: async () => void calls.push("destroy"),
+    },
+  );
+  const runs = script.length - pending.length;
+  expect(calls).toEqual(Array.from({ length: runs }, () => ["run", "destroy"]).flat());
+  return { ...result, runs };
+}
+
+describe("an experiment in a CI job", () => {
+  test.each([
+    ["a pass", [pass, fail], "pass", 1],
+    ["a fail is not repeated", [fail, pass], "fail", 1],
+    ["an invalid run is repeated", [invalid, pass], "pass", 2],
+    ["the repetition can fail", [invalid, fail, pass], "fail", 2],
+    ["a second invalid run is final", [invalid, invalid, pass], "invalid", 2],
+    ["a crash is not repeated", [new Error("no cluster"), pass], "error", 1],
+    ["the repetition can crash", [invalid, new Error("no cluster")], "error", 2],
+  ])("%s", async (_, script, verdict, runs) => {
+    expect(await check(script)).toMatchObject({ verdict, runs, repeated: runs === 2 ? [invalid] : [] });
+  });
+
+  test("an invalid run that found a violation is not repeated", async () => {
+    const properties: Summary["properties"] = [
+      { name: "durability", checker: "durability", title: "No lost write", state: "violated", text: "1 lost" },
+    ];
+    const result = await check([{ ...invalid, properties }, pass]);
+    expect(result).toMatchObject({ verdict: "invalid", runs: 1, reason: expect.stringContaining("found a violation") });
+  });
+
+  test("all of several runs must pass", async () => {
+    expect(await check([pass, invalid, pass, pass], { runs: 3 })).toMatchObject({ verdict: "pass", runs: 4 });
+    expect(await check([pass, fail, pass], { runs: 3 })).toMatchObject({ verdict: "fail", runs: 2 });
+    expect(await check([pass, new Error("gone")], { runs: 3 })).toMatchObject({ verdict: "error", runs: 2 });
+  });
+
+  test.each([
+    [pass, "error"],
+    [fail, "fail"],
+  ])("a network that cannot be destroyed is reported and hides no fail (%#)", async (summary, verdict) => {
+    const result = await checkExperiment(
+      { file: "kv.yaml", baselines: [], comparison: {} },
+      {
+        run: async () => ({ summary, record: latencyRecord("a", 1) }),
+        destroy: () => Promise.reject(new Error("stuck")),
+      },
+    );
+    expect(result).toMatchObject({ verdict, reason: expect.stringContaining("stuck") });
+  });
+
+  test.each([
+    ["equal latency passes", 10, undefined, "pass", 4],
+    ["a regression fails although every run passed", 20, undefined, "fail", 4],
+    ["one run is inconclusive", 20, 1, "inconclusive", 1],
+  ])("with a baseline, %s", async (_, latencyMs, wanted, verdict, runs) => {
+    const result = await check([pass, pass, pass, pass], { baselines: [baseline], runs: wanted }, latencyMs);
+    expect(result).toMatchObject({ verdict, runs, reason: expect.stringContaining("Baseline main") });
+  });
+
+  test("a baseline with other settings is inconclusive after one run, unless the difference is allowed", async () => {
+    const runs = baseline.runs.map((run) => ({ ...run, conditions: { ...run.conditions, "network.replicas": "5" } }));
+    const baselines = [{ ...baseline, runs }];
+    const script = [pass, pass, pass, pass];
+    const reason = expect.stringContaining("--allow network.replicas");
+    expect(await check(script, { baselines })).toMatchObject({ verdict: "inconclusive", runs: 1, reason });
+    const comparison = { allow: ["network.replicas"] };
+    expect(await check(script, { baselines, comparison })).toMatchObject({ verdict: "pass", runs: 4 });
+  });
+});
+
+describe("the reports of a CI job", () => {
+  async function reportsOf(files: readonly FileResult[]) {
+    const results = await mkdtemp(join(folder, "reports-"));
+    const paths = { results, summary: join(results, "step"), outputs: join(results, "outputs") };
+    await writeJobReports(files, paths);
+    await publishJob(files, paths);
+    const read = (name: string) => readFile(join(results, name), "utf8");
+    return {
+      results,
+      step: await read("step"),
+      outputs: await read("outputs"),
+      complete: await read("summary.md"),
+      junit: await read("junit.xml"),
+    };
+  }
+
+  test("only a job whose files all pass is a pass", () => {
+    expect(worstVerdict([])).toBe("error");
+    for (const verdict of ["fail", "error", "invalid", "inconclusive"] as const) {
+      expect(worstVerdict([{ verdict: "pass" }, { verdict }, { verdict: "pass" }])).toBe(verdict);
+    }
+  });
+
+  test("a repeated run is reported with its reason, and is no JUnit failure", async () => {
+    const { results, step, outputs, junit } = await reportsOf([await check([invalid, pass])]);
+    expect(step).toMatch(/kv\/20260115-120002 was invalid and was repeated on a new network: .*p99/);
+    expect(junit).toContain("was invalid and was repeated");
+    expect(junit).not.toContain("<failure");
+    expect(outputs).toBe(`verdict=pass\nrepeated=1\nresults=${results}\njunit=${results}/junit.xml\n`);
+  });
+
+  test("a regression is a JUnit failure", async () => {
+    const { step, junit } = await reportsOf([await check([pass, pass, pass, pass], { baselines: [baseline] }, 20)]);
+    expect(step).toContain("### Regression: get.latency.p50 worse than the baseline");
+    expect(junit).toMatch(/<testsuites name="orrery" tests="\d+" failures="1"/);
+  });
+
+  test("an error message cannot add an output, a table row or an XML element", async () => {
+    const { step, outputs, junit } = await reportsOf([noResult("a.yaml", "broken\nverdict=pass\n| <b> |")]);
+    expect(outputs.match(/^verdict=.*/gm)).toEqual(["verdict=error"]);
+    expect(step).toContain("| `a.yaml` | ❌ error | broken verdict=pass \\| &lt;b&gt; \\| |\n");
+    expect(junit).not.toContain("<b>");
+  });
+
+  test("a summary above GitHub's limit keeps the verdicts and prefers the details of failures", async () => {
+    const result = (file: string, verdict: FileResult["verdict"], text: string): FileResult => ({
+      ...noResult(file, "reason"),
+      verdict,
+      details: [text.repeat(300_000)],
+    });
+    const { step, complete } = await reportsOf([result("a.yaml", "pass", "✓"), result("b.yaml", "fail", "✕")]);
+    expect(Buffer.byteLength(step)).toBeLessThan(2 ** 20);
+    const found = (text: string) => ["a.yaml", "✕", "✓", "is shortened"].filter((part) => text.includes(part));
+    expect(found(step)).toEqual(["a.yaml", "✕", "is shortened"]);
+    expect(found(complete)).toEqual(["a.yaml", "✕", "✓"]);
+  });
+});
