@@ -90,7 +90,16 @@ async function fetchFile(
 }
 
 async function fetchDigest(context: ToolContext, file: ReleaseFile, url: string): Promise<string> {
-  const address = forPlatform(file.checksums, context.platform);
+  try {
+    return await digestAt(forPlatform(file.checksums, context.platform), url, context);
+  } catch (error) {
+    if (!(error instanceof NetworkError) || file.fallbackChecksums === undefined) throw error;
+    context.progress.note(`${error.message}; trying ${file.fallbackChecksums}`);
+    return await digestAt(file.fallbackChecksums, url, context);
+  }
+}
+
+async function digestAt(address: string, url: string, context: ToolContext): Promise<string> {
   const response = await get(address, headersFor(address), context.signal);
   const text = await response.text();
   if (response.status !== 200) throw new NetworkError(refusal(address, response));

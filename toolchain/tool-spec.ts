@@ -26,6 +26,8 @@ export interface ReleaseFile {
    * the release, which holds a digest per file.
    */
   readonly checksums: string;
+  /** A second source of the digest, used if `checksums` is unavailable or does not list the file. */
+  readonly fallbackChecksums?: string;
 }
 
 /** Puts the names of a platform's parts into a text of a {@link ReleaseFile}. */

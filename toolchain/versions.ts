@@ -63,7 +63,7 @@ const gethBuild = { module: "nodes/quorum/geth", ldflags: ["-checklinkname=0"] }
 /**
  * A file of a release on GitHub.
  *
- * @param checksums The file beside it that has its digest; else GitHub's description of the release has
+ * @param checksums The file of the release that lists the digest. GitHub's API, which limits anonymous requests, is the fallback.
  */
 function onGitHub(
   repository: string,
@@ -77,7 +77,9 @@ function onGitHub(
   return {
     url: `${folder}/${file}`,
     programs,
-    checksums: checksums === undefined ? description : `${folder}/${checksums}`,
+    ...(checksums === undefined
+      ? { checksums: description }
+      : { checksums: `${folder}/${checksums}`, fallbackChecksums: description }),
   };
 }
 
@@ -159,6 +161,7 @@ export const tools = {
         kubernetesPluginVersion,
         `pulumi-resource-kubernetes-v${kubernetesPluginVersion}-{os}-{amd64}.tar.gz`,
         { "pulumi-resource-kubernetes": "pulumi-resource-kubernetes" },
+        `pulumi-kubernetes_${kubernetesPluginVersion}_checksums.txt`,
       ),
     ],
     // The module is of release 4.25.0. It answers with the version of the npm package, or Pulumi would warn every time.
@@ -254,6 +257,7 @@ export const tools = {
         collectorVersion,
         `otelcol_${collectorVersion}_{os}_{amd64}.tar.gz`,
         { otelcol: "otelcol" },
+        "opentelemetry-collector-releases_otelcol_checksums.txt",
       ),
     ],
     build: [
@@ -269,9 +273,15 @@ export const tools = {
     version: jaegerVersion,
     programs: ["jaeger"],
     release: [
-      onGitHub("jaegertracing/jaeger", jaegerModuleVersion, `jaeger-${jaegerVersion}-{os}-{amd64}.tar.gz`, {
-        jaeger: `jaeger-${jaegerVersion}-{os}-{amd64}/jaeger`,
-      }),
+      onGitHub(
+        "jaegertracing/jaeger",
+        jaegerModuleVersion,
+        `jaeger-${jaegerVersion}-{os}-{amd64}.tar.gz`,
+        {
+          jaeger: `jaeger-${jaegerVersion}-{os}-{amd64}/jaeger`,
+        },
+        `jaeger-${jaegerVersion}.sha256sum.txt`,
+      ),
     ],
     build: [{ module: "toolchain/jaeger", package: "github.com/jaegertracing/jaeger/cmd/jaeger", output: "jaeger" }],
   },
@@ -281,6 +291,7 @@ export const tools = {
     programs: ["kubo"],
     neverFromPath: true,
     probe: { command: ["kubo", "version", "--number"], pattern: /(\d+\.\d+\.\d+)/ },
+    // The release has only SHA-512 checksum files.
     release: [onGitHub("ipfs/kubo", kuboVersion, `kubo_v${kuboVersion}_{os}-{amd64}.tar.gz`, { kubo: "kubo/ipfs" })],
     build: [{ module: "toolchain/kubo", package: "github.com/ipfs/kubo/cmd/ipfs", output: "kubo" }],
   },

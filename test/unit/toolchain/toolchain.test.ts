@@ -10,6 +10,7 @@ import { forgetReachability } from "../../../toolchain/network.ts";
 import { headersFor } from "../../../toolchain/release.ts";
 import { currentPlatform, type ToolSpec, type ToolTable } from "../../../toolchain/tool-spec.ts";
 import { locateTool, resolveTools } from "../../../toolchain/toolchain.ts";
+import { tools } from "../../../toolchain/versions.ts";
 import {
   closedOrigin,
   recordProgress,
@@ -122,6 +123,31 @@ describe("the order of sources", () => {
     expect(events).toContainEqual(
       expect.stringMatching(/^note the release of widget is unavailable: .* 403 rate limit exceeded; .*GITHUB_TOKEN/),
     );
+  });
+
+  test.each([
+    ["is not used while the checksum file lists the digest", "/widget.sha256", ["/widget.sha256", "/widget"]],
+    ["supplies the digest if the checksum file is missing", "/api", ["/widget.sha256", "/api", "/widget"]],
+  ])("the fallback for checksums %s", async (_, working, expected) => {
+    const files: Record<string, string> = { "/widget": script, [working]: `${digest(script)}  widget\n` };
+    const asked: string[] = [];
+    const origin = await serve(({ url = "" }, response) => {
+      if (url !== "/") asked.push(url);
+      response.writeHead(url in files ? 200 : 404).end(files[url]);
+    });
+    const release = widget(origin).release?.map((file) => ({ ...file, fallbackChecksums: `${origin}/api` })) ?? [];
+    const options = { table: { widget: widget(origin, { release }) }, environment: { PATH: systemPath } };
+    expect((await resolveFrom(await temporaryHome(), ["widget"], options)).entries).toMatchObject([
+      { source: "release" },
+    ]);
+    expect(asked).toEqual(expected);
+  });
+
+  test("only Kubo, which can be built instead, depends on the quota of GitHub's API", () => {
+    const dependent = Object.entries<ToolSpec>(tools).filter(([, { release = [] }]) =>
+      release.some(({ checksums }) => new URL(checksums).host === "api.github.com"),
+    );
+    expect(dependent.map(([name]) => name)).toEqual(["kubo"]);
   });
 
   describe("where upstream's release cannot be reached", () => {
