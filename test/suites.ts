@@ -153,6 +153,12 @@ export const suites = {
     include: integration("mesh", "dht-members", "network-faults", "porcupine"),
     covers: ["checkers/linearizability", "nodes/mesh", "nodes/dht", "nodes/dht-js", "workloads/conductor/network"],
   },
+  /** The commands that need no cluster, under the oldest supported Node.js. */
+  "oldest-node": {
+    level: "all",
+    include: integration("oldest-node"),
+    covers: ["cli/orrery.js", "cli/commands"],
+  },
   corrupt: {
     level: "all",
     include: e2e("corrupt"),

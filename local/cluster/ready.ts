@@ -116,10 +116,14 @@ export async function waitFor(check: ReadinessCheck, paths: ClusterPaths, signal
 
 /** The last lines of a log file, read from its end. */
 export async function lastLines(path: string, count: number): Promise<string> {
-  await using file = await ifMissing(open(path), undefined);
+  const file = await ifMissing(open(path), undefined);
   if (file === undefined) return "(no log)";
-  const { size } = await file.stat();
-  const length = Math.min(size, 16_384);
-  const { buffer } = await file.read(Buffer.alloc(length), 0, length, size - length);
-  return buffer.toString("utf8").trimEnd().split("\n").slice(-count).join("\n");
+  try {
+    const { size } = await file.stat();
+    const length = Math.min(size, 16_384);
+    const { buffer } = await file.read(Buffer.alloc(length), 0, length, size - length);
+    return buffer.toString("utf8").trimEnd().split("\n").slice(-count).join("\n");
+  } finally {
+    await file.close();
+  }
 }

@@ -56,8 +56,8 @@ export async function isReady(paths: ClusterPaths, name: string): Promise<boolea
 async function supervised(service: string): Promise<{ readonly pid: number; readonly ready: boolean }> {
   const path = join(service, "supervise", "status");
   if ((await readIfExists(path)) === undefined) return { pid: 0, ready: false };
-  await using file = await open(path);
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(64), 0, 64, 0);
+  const file = await open(path);
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(64), 0, 64, 0).finally(() => file.close());
   if (bytesRead < 35) return { pid: 0, ready: false };
   return { pid: Number(buffer.readBigUInt64BE(24)), ready: (buffer.readUInt8(bytesRead - 1) & 8) !== 0 };
 }
