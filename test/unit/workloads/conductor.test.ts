@@ -152,8 +152,8 @@ describe("files", () => {
   });
 });
 
-describe("a volume that fills up", () => {
-  // Whatever is written to these paths gets the kernel's own "no space left on device".
+describe.skipIf(process.platform !== "linux")("a volume that fills up", () => {
+  // Whatever is written to these paths gets the kernel's own "no space left on device". Only Linux has /dev/full.
   const fill = async (run: string, name: string): Promise<void> => {
     const folder = path.join(stage.folder, "data/runs", run, "files/workers/0");
     await mkdir(folder, { recursive: true });

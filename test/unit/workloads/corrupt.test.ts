@@ -6,6 +6,9 @@ import { run } from "../../../toolchain/exec.ts";
 import type { Evidence } from "../../../workloads/conductor/faults/context.ts";
 import { corrupt, damageIn, damageScript } from "../../../workloads/conductor/faults/corrupt.ts";
 
+/** The script reads /proc. */
+const onLinux = test.skipIf(process.platform !== "linux");
+
 const data = Buffer.alloc(1_000, "x");
 const preallocated = Buffer.concat([data, Buffer.alloc(600_000)]);
 
@@ -29,14 +32,14 @@ async function damage(wanted: Partial<Parameters<typeof damageScript>[0]>) {
   };
 }
 
-test("a flip changes one bit in the newest data, and none in preallocated space", async () => {
+onLinux("a flip changes one bit in the newest data, and none in preallocated space", async () => {
   const { proof, log, table } = await damage({});
   expect(proof).toEqual({ path: "/log/1.wal", offset: 936, before: 120, after: 121 });
   expect(log.equals(Buffer.from(preallocated).fill("y", 936, 937))).toBe(true);
   expect(table).toEqual(data);
 });
 
-test.each([
+onLinux.each([
   [100, 900],
   [5_000, 0],
 ])("a cut of %i bytes leaves %i bytes of the file that the pattern selects", async (fromEnd, left) => {
@@ -45,7 +48,7 @@ test.each([
   expect([table.length, log.length]).toEqual([left, preallocated.length]);
 });
 
-test("a pattern is never run as a command, and without a match there is no proof", async () => {
+onLinux("a pattern is never run as a command, and without a match there is no proof", async () => {
   const { proof, table } = await damage({ file: "'; echo damaged 1 2 3 /x; '$(echo table.db)" });
   expect([proof, table]).toEqual([undefined, data]);
 });

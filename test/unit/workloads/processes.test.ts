@@ -1,10 +1,14 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { readdir, readFile } from "node:fs/promises";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { signal } from "../../../local/cluster/processes.ts";
 import { crash, pauseFor } from "../../../workloads/conductor/faults/processes.ts";
+
+const namespaces = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child", "--mount-proc"];
+/** macOS has no namespaces, and Ubuntu 24.04 denies them to ordinary users. */
+const lacksNamespaces = spawnSync("unshare", [...namespaces, "true"]).status !== 0;
 
 /** A length of sleep that tells the members' processes from all others of the machine. */
 const length = `60.${process.pid}`;
@@ -36,19 +40,22 @@ async function untilStates(wanted: string): Promise<number[]> {
  */
 async function inPod({ command }: { readonly command: readonly string[] }): Promise<string> {
   const script = `sh -c 'sleep ${length} & exec sleep ${length}' & member=$!; sleep 0.3; sh -c "$0"; wait $member; echo $?`;
-  const args = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", script];
+  const args = [...namespaces, "sh", "-c", script];
   const pod = spawn("unshare", [...args, command.at(-1) ?? ""], { stdio: ["ignore", "pipe", "inherit"] });
   return await text(pod.stdout);
 }
 
-test("a crash stops all processes, and kills them when the kubelet asks one to end", async () => {
-  const said = inPod(crash);
-  const [first = 0] = await untilStates("TT");
-  process.kill(first, "SIGTERM");
-  expect(await said).toBe("stopped 2\nkilled 2\n137\n");
-});
+test.skipIf(lacksNamespaces)(
+  "a crash stops all processes, and kills them when the kubelet asks one to end",
+  async () => {
+    const said = inPod(crash);
+    const [first = 0] = await untilStates("TT");
+    process.kill(first, "SIGTERM");
+    expect(await said).toBe("stopped 2\nkilled 2\n137\n");
+  },
+);
 
-test("a pause lets all processes go on by itself", async () => {
+test.skipIf(lacksNamespaces)("a pause lets all processes go on by itself", async () => {
   const said = inPod(pauseFor(3_000));
   await untilStates("TT");
   const pids = await untilStates("SS");
