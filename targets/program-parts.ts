@@ -7,12 +7,16 @@ import { EnvironmentError } from "../schema/errors.ts";
 import type { DeployedPlace } from "./deployed-place.ts";
 import { defaultKubeconfig } from "./kubeconfig.ts";
 
-/**
- * The provider of a cluster. ConfigMaps are changed in place: a longer peer list must replace nothing, and previews of pull
- * requests count on it (ci/force-new.ts).
- */
+const providerSettings = {
+  /** A longer peer list must replace nothing, and previews of pull requests rely on that (ci/force-new.ts). */
+  enableConfigMapMutable: true,
+  /** Plugins since 4.29 create objects by server-side apply only with this setting. Older plugins always do, and ignore it. */
+  upsertExistingObjects: true,
+} as const;
+
+/** The provider of a cluster. */
 export function clusterProvider(context: string, kubeconfig: string): k8s.Provider {
-  return new k8s.Provider("cluster", { kubeconfig, context, enableConfigMapMutable: true });
+  return new k8s.Provider("cluster", { kubeconfig, context, ...providerSettings });
 }
 
 /**
@@ -84,4 +88,4 @@ export async function keptProvider(
 }
 
 /** The provider of the cluster whose pod this program runs in. */
-export const ownCluster = (): k8s.Provider => new k8s.Provider("cluster", { enableConfigMapMutable: true });
+export const ownCluster = (): k8s.Provider => new k8s.Provider("cluster", providerSettings);

@@ -4,7 +4,8 @@ import { defineExperiment } from "orrery";
 import { clusterTarget, Simulation } from "orrery/components";
 
 const config = new pulumi.Config();
-const provider = new k8s.Provider("cluster"); // the cluster of the kubeconfig in use
+// The cluster of the kubeconfig in use. Orrery's components are tested with server-side apply, also for new objects.
+const provider = new k8s.Provider("cluster", { upsertExistingObjects: true });
 
 const experiment = defineExperiment({
   schema: "orrery/v1",
