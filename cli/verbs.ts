@@ -5,7 +5,7 @@ import { systemVerbs } from "./system-verbs.ts";
 export const verbGroups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "Get started:": {
     "new [options] [system]": "create a project with an example experiment",
-    "doctor [options] [experiment...]": "check this machine and the cluster target (read-only)",
+    "doctor [options] [experiment...]": "check this machine and the cluster target",
   },
   "Run experiments:": {
     "run [options] <experiment...>": "deploy, run and judge an experiment (exit code 0 pass, 1 fail, 2 invalid)",

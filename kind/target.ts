@@ -18,6 +18,7 @@ const traits: TargetTraits = {
 /** A cluster of the user's Docker, made by kind. */
 export const kindProgram: TargetProgram = {
   traits: () => traits,
+  hasFolderVolumes: true,
   create: async (settings, images) => {
     const home = OrreryHome.fromEnvironment();
     return {

@@ -14,6 +14,7 @@ const traits: TargetTraits = {
 /** A minikube profile, whose name is its kubeconfig context. */
 export const minikubeProgram: TargetProgram = {
   traits: () => traits,
+  hasFolderVolumes: true,
   create: async ({ context = "orrery", ...settings }, images) => ({
     ...traits,
     provider: await checkedProvider(context),

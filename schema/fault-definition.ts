@@ -11,6 +11,7 @@ export type FaultNeed =
   | "agents" // A fault agent runs on every node.
   | "privileged-agents" // The agents may change the node itself: its mounts and memory limits.
   | "x86-64" // The agents patch or trace processes, which they support on this architecture only.
+  | "packet-duplication" // The nodes' kernels have the nftables statement `dup`.
   | "own-file-system" // Each volume has a separate file system.
   | "volume-deletion"; // The conductor may delete PersistentVolumeClaims.
 

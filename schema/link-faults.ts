@@ -104,6 +104,7 @@ export const linkFaults = {
     description: "Duplicate packets between members.",
     fields: { share: shareOf("are duplicated") },
     shape: ({ share: duplicate }) => ({ duplicate }),
+    needs: ["packet-duplication"],
     ...{ done: "set to duplicate packets", canLoseData: false, search: { rank: 1 } },
   }),
   reorder: define({

@@ -30,6 +30,8 @@ export type TargetOptionsSchema = z.ZodObject<Readonly<Record<string, z.ZodType<
 export interface TargetProgram {
   /** Facts of its clusters before there is one, by the target's own options. */
   readonly traits: (options: TargetSettings["options"]) => TargetTraits;
+  /** The volumes of a new cluster are folders on a node, without file systems of their own. */
+  readonly hasFolderVolumes?: true;
   /** US dollars an hour of a cluster for this stack alone, by a price table; absent where none is paid by the hour. */
   readonly costPerHour?: (asked: Footprint) => number;
   /**

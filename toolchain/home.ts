@@ -43,6 +43,8 @@ export class OrreryHome extends HomeFolders {
   readonly locks = join(this.cache, "locks");
   /** Archives of images, and what builds them. */
   readonly images = join(this.cache, "images");
+  /** One empty file for each node on which link faults have worked since it booted. */
+  readonly linkTrials = join(this.cache, "link-trials");
   readonly clusters = join(this.root, "clusters");
   /** `PULUMI_HOME`. */
   readonly pulumi = join(this.root, "pulumi");

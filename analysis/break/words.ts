@@ -21,7 +21,8 @@ export function searchLead(record: StudyRecord): string {
   if (first === undefined)
     return `No result: no fault took effect in a conclusive run (${plural(runs.length, "run")}${invalid}).`;
   const unchecked = first.notChecked?.filter((name) => others.every((seen) => seen?.notChecked?.includes(name))) ?? [];
-  return `Nothing broke it: ${effort}.${unchecked.length === 0 ? "" : ` Not checked: ${unchecked.join(", ")}.`}`;
+  const omitted = record.omittedFaults ? ` Not supported by the cluster: ${record.omittedFaults.join(", ")}.` : "";
+  return `Nothing broke it: ${effort}.${unchecked.length === 0 ? "" : ` Not checked: ${unchecked.join(", ")}.`}${omitted}`;
 }
 
 /** Explains why a run without a finding is no evidence for the network. */

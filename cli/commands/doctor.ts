@@ -7,6 +7,7 @@ import type { Check } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { withStoredOptions } from "../pulumi/find-stack.ts";
 import { readExperiment } from "../read-experiment.ts";
+import { earlyFaultChecks, possibleLinkFaultChecks } from "../stages/check/fault-support.ts";
 import { possibleFaultChecks, preflightChecks } from "../stages/check/preflight.ts";
 import { tryRequests } from "../stages/check/trials.ts";
 import { planFor } from "../stages/plan/plan.ts";
@@ -15,7 +16,7 @@ import { type CommonOptions, openSession, type Session, setOption, targetCommand
 
 const marks = { ok: styleText("green", "ok  "), warn: styleText("yellow", "warn"), fail: styleText("red", "fail") };
 
-/** `orrery doctor`: what this machine has and lacks, changing nothing. */
+/** `orrery doctor`: what this machine has and lacks. It creates only the temporary objects of a trial of link faults. */
 export const command = targetCommand()
   .argument("[experiment...]", "experiment file; also runs its preflight checks against the cluster")
   .option(...setOption)
@@ -67,12 +68,15 @@ async function clusterChecks(
               ...(await preflightChecks(chosen, connection, await planFor(chosen, { experiment }))),
               ...(await tryRequests(kubeConfigOf(connection), experiment)),
             ];
-      const possible = await possibleFaultChecks(chosen, connection);
+      const possible = [
+        ...(await possibleFaultChecks(chosen, connection)),
+        ...(await possibleLinkFaultChecks(chosen, connection, experiment)),
+      ];
       return [...checks, ...possible.filter((one) => checks.every(({ name }) => name !== one.name))];
     }
     const open = experiment === undefined ? "it supports network faults" : `${experiment.name} fits`;
     console.info(`no ${chosen.name} cluster is running yet: \`up\` and \`run\` will check whether ${open}`);
-    return [];
+    return experiment === undefined ? [] : await earlyFaultChecks(chosen, undefined, experiment);
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
     return [{ name: "fit", status: "fail", found: error.what, needed: "a reachable cluster", fix: error.fix }];

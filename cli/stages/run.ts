@@ -19,7 +19,7 @@ import { requireWritableProject } from "../pulumi/project.ts";
 import { ExperimentStack } from "../pulumi/stack.ts";
 import type { DeploymentOptions, Session } from "../terminal/session.ts";
 import { pageOfRun } from "../ui/page-of-run.ts";
-import { requirePreflight } from "./check/preflight.ts";
+import { requirePreflight, requireSupportedFaults } from "./check/preflight.ts";
 import { requireFreeNamespace, requireSupportedChange } from "./check/stack-checks.ts";
 import { destroyAfterRuns } from "./clean-up/clean-up.ts";
 import { collect } from "./collect/collect.ts";
@@ -101,6 +101,7 @@ export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, 
 
   // Prepare and plan. A running cluster is planned first, so that data loss is refused before the slow image builds.
   const { chosen, name, running } = await findCluster(loaded, given, console);
+  await requireSupportedFaults(chosen, running, loaded.experiment);
   const planOn = (cluster: TargetConnection) => planOnCluster(chosen, cluster, loaded, given.discardData);
   const early = running && (await planOn(running));
   const target = await startClusterAndBuildImages(chosen, early?.plan ?? (await planFor(chosen, loaded)), session);

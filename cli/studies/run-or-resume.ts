@@ -14,7 +14,7 @@ export interface StudyOptions extends ResultsOptions {
 
 /** Makes the runs that are missing, and the reports of all there are, also when it is interrupted. */
 export async function runOrResume(
-  study: LoadedStudy,
+  written: LoadedStudy,
   file: string,
   options: StudyOptions,
   session: Session,
@@ -22,6 +22,8 @@ export async function runOrResume(
   const { runStudy, isComplete, newRecord } = await import("./study.ts"); // loads Pulumi, slowly
   const { runSearch, searchesFaults } = await import("./fault-search.ts");
   const { StudyRuns } = await import("./study-runs.ts");
+  const { supportedSearch } = await import("./supported-search.ts");
+  const study = await supportedSearch(written, options, session);
   const results = resolve(options.results);
   const earlier = await unfinished(study, results, options);
   let record = earlier !== undefined && !isComplete(study, earlier) ? earlier : newRecord(study, new Date());

@@ -20,6 +20,7 @@ export const newRecord = (study: LoadedStudy, now: Date): StudyRecord => ({
   repeat: study.repeat,
   ...(study.find === undefined ? {} : { find: writtenRange(study.find) }),
   ...(study.break && { found: [] }),
+  ...(study.break?.omitted && { omittedFaults: [...study.break.omitted] }),
   runs: [],
   current: null,
 });

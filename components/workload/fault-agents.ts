@@ -141,7 +141,7 @@ export function agentObjects(namespace: string, images: ClusterTarget["images"],
  * The agent enters other pods' namespaces through their processes, which requires the host PID namespace and three
  * capabilities. Only a privileged container can mount a disk.
  */
-const agentPod = (
+export const agentPod = (
   target: Pick<ClusterTarget, "images">,
   secret: pulumi.Input<string>,
   changesNodes = false,

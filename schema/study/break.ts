@@ -12,7 +12,7 @@ export const breakSchema = z.strictObject({
     .optional()
     .meta({
       description:
-        "Fault kinds to try. Default: the kinds that the network supports, except those that need special volumes or damage data. `all` includes these.",
+        "Fault kinds to try. Default: the kinds that the network and the cluster support, except those that need special volumes or damage data. `all` includes these.",
       examples: [["kill", "pause", "partition"]],
     }),
   atOnce: z.int().min(1).max(4).default(2).meta({ description: "Maximum number of concurrent faults." }),

@@ -4,6 +4,7 @@ import { isScalar } from "yaml";
 import { readDocuments, type YamlDocument } from "../documents.ts";
 import { InputError, type Problem, refusal } from "../errors.ts";
 import { digitsLostIn, rawNumber } from "../exact-numbers.ts";
+import type { WrittenFaultKind } from "../faults.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
 import { type Changes, type LoadedExperiment, loadExperiment } from "../load.ts";
 import { parseYaml } from "../parse-yaml.ts";
@@ -27,6 +28,10 @@ export interface StudyPoint {
 export type FaultSearchRange = Omit<Break, "with"> & {
   readonly recover: number;
   readonly choices: readonly FaultChoice[];
+  /** The study names no fault kinds. */
+  readonly hasDefaultKinds?: boolean;
+  /** Default kinds that the cluster does not support, and that `choices` therefore lacks. */
+  readonly omitted?: readonly WrittenFaultKind[];
 };
 
 /** A study whose every combination is a valid experiment. */
@@ -106,6 +111,14 @@ export async function loadStudy(file: string, changes: Changes = {}): Promise<Lo
   };
 }
 
+/** Removes fault kinds from a search. Its digest changes, because a search can only be resumed with the same choices. */
+export function withoutFaults(study: LoadedStudy, omitted: readonly WrittenFaultKind[]): LoadedStudy {
+  if (study.break === undefined || omitted.length === 0) return study;
+  const choices = study.break.choices.filter(({ fault }) => !omitted.includes(fault.kind));
+  const digest = createHash("sha256").update(`${study.digest} ${omitted.join()}`).digest("hex");
+  return { ...study, break: { ...study.break, choices, omitted }, digest };
+}
+
 /** A search is resumed by replaying its choices, so one that another version of the algorithm began starts again. */
 const searchVersion = 3;
 
@@ -116,7 +129,7 @@ function faultsToTry(
 ): FaultSearchRange {
   try {
     const recover = range.recover ?? base.experiment.recover ?? recoveryWaitMs(base.experiment) ?? defaultRecoverMs;
-    return { ...range, recover, choices: faultChoices(base.experiment, kinds) };
+    return { ...range, recover, choices: faultChoices(base.experiment, kinds), hasDefaultKinds: kinds === undefined };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     throw new InputError(error.problems.map((problem) => placed(problem, document.locate)));

@@ -70,6 +70,8 @@ export const studyRecordSchema = z.strictObject({
     .optional(),
   /** Findings so far; there for searches for faults alone. */
   found: z.array(foundSchema).optional(),
+  /** Default fault kinds that a search left out because the cluster does not support them. */
+  omittedFaults: z.array(z.string()).optional(),
   runs: z.array(studyRunSchema),
   /** The network was there before the first run, so that the study does not destroy it; absent until the first run. */
   wasDeployed: z.boolean().optional(),

@@ -17,8 +17,6 @@ interface AgentObjects {
 }
 
 const linkCheckName = "network faults";
-/** The first Linux whose packet filter removes an agent's rules when the agent ends. */
-const oldestKernel = [5, 12] as const;
 const otherwise =
   "use another cluster, or remove network.links and link faults. See docs/network-faults.md for their requirements.";
 
@@ -32,11 +30,11 @@ export async function agentCheck(config: KubeConfig, { namespace, inside }: Agen
   return await answered(config, async () => {
     const objects = [namespace, ...inside];
     const reasons = await Promise.all([addressReasons(config), nodeReasons(config), refusals(config, objects)]);
-    const needed = `IPv4, Linux ${oldestKernel.join(".")} or later on each node, and a namespace for privileged pods`;
+    const needed = "IPv4, Linux on each node, and a namespace for privileged pods";
     const instead = (await hasChaosMesh(config))
       ? "This cluster has Chaos Mesh, which can replace the fault agents: --target-option networkFaults=chaos-mesh (targets context and eks). Or"
       : "Ask an administrator to allow it,";
-    return checkOf(reasons.flat(), "fault agents can shape links between pods", needed, `${instead} ${otherwise}`);
+    return checkOf(reasons.flat(), "the cluster admits the fault agents", needed, `${instead} ${otherwise}`);
   });
 }
 
@@ -90,18 +88,11 @@ async function addressReasons(config: KubeConfig): Promise<string[]> {
 async function nodeReasons(config: KubeConfig): Promise<string[]> {
   const { items } = await coreApi(config).listNode();
   return items.flatMap((node) => {
-    const { operatingSystem = "", kernelVersion = "" } = node.status?.nodeInfo ?? {};
-    const isGood = operatingSystem === "linux" && isKernelGood(kernelVersion);
-    return isGood || closedBecause(node) !== undefined
+    const { operatingSystem = "" } = node.status?.nodeInfo ?? {};
+    return operatingSystem === "linux" || closedBecause(node) !== undefined
       ? []
-      : [`node ${node.metadata?.name} runs ${operatingSystem} ${kernelVersion}`];
+      : [`node ${node.metadata?.name} runs ${operatingSystem}`];
   });
-}
-
-function isKernelGood(version: string): boolean {
-  const [major = 0, minor = 0] = version.split(".").map((part) => Number.parseInt(part, 10));
-  const [oldestMajor, oldestMinor] = oldestKernel;
-  return major > oldestMajor || (major === oldestMajor && minor >= oldestMinor);
 }
 
 /**

@@ -21,6 +21,11 @@ export interface NodeFacts {
 export function nodeChecks(experiment: Experiment, { version, nodes }: NodeFacts): Check[] {
   const open = nodes.filter((node) => closedBecause(node, tolerationsOf(experiment)) === undefined);
   const kinds = [...new Set([...experiment.faults.map(({ kind }) => kind), ...(experiment.prepareFor ?? [])])];
+  return [...faultChecks(kinds, { version, nodes: open }), ...placeChecks(experiment, nodes)];
+}
+
+/** Checks that a cluster of this version supports these fault kinds on these nodes. */
+export function faultChecks(kinds: readonly FaultKind[], { version, nodes }: NodeFacts): Check[] {
   const needing = (need: FaultNeed): FaultKind[] => kinds.filter((kind) => kindNeeds(kind, need));
   const minor = Number(/^v1\.(\d+)/.exec(version)?.[1] ?? 0);
   const versions = Object.entries(oldestMinors).flatMap(([need, oldest]) => {
@@ -32,9 +37,10 @@ export function nodeChecks(experiment: Experiment, { version, nodes }: NodeFacts
   });
   return [
     ...versions,
-    ...(needing("pod-resize").length > 0 ? [runtimeCheck(open, needing("pod-resize"))] : []),
-    ...(needing("x86-64").length > 0 ? [amd64Check(open, "clocks and disks", "Remove the clock and disk faults")] : []),
-    ...placeChecks(experiment, nodes),
+    ...(needing("pod-resize").length > 0 ? [runtimeCheck(nodes, needing("pod-resize"))] : []),
+    ...(needing("x86-64").length > 0
+      ? [amd64Check(nodes, "clocks and disks", "Remove the clock and disk faults")]
+      : []),
   ];
 }
 

@@ -9,6 +9,15 @@ const folders = /local-path|hostpath|\bnfs\b|\befs\b|azurefile|cephfs|filestore/
 const provisionedBy = "pv.kubernetes.io/provisioned-by";
 const usual = "storageclass.kubernetes.io/is-default-class";
 
+const name = "power faults";
+const needed = "volumes with dedicated file systems";
+const blockVolumesFix =
+  "Use a cluster with block volumes, such as the embedded cluster or a cloud cluster, or remove the power faults.";
+
+/** The result of {@link powerCheck} for a cluster with folder volumes that does not run yet. */
+export const folderVolumesCheck = (target: string): Check =>
+  check(name, false, `volumes of ${target} are folders`, needed, blockVolumesFix);
+
 /** The volumes that members have, or are to get. */
 export interface MemberVolumes {
   readonly namespace: string;
@@ -30,8 +39,6 @@ export async function powerCheck(config: KubeConfig, { namespace, storageClass }
     ]);
     const used = new Set(claims.items.map(({ spec }) => spec?.volumeName));
     const old = volumes.items.filter(({ metadata }) => used.has(metadata?.name)).filter(isFolder);
-    const name = "power faults";
-    const needed = "volumes with dedicated file systems";
     if (old.length > 0) {
       const found = `${old.length} existing member volumes are folders and cannot be converted`;
       const fix = "Deploy the experiment under another name, or destroy it first, which deletes its data.";
@@ -59,9 +66,9 @@ function isFolder({ metadata, spec }: V1PersistentVolume): boolean {
 function problemOf({ metadata, provisioner }: V1StorageClass): { found: string; fix: string } | undefined {
   const own = metadata?.annotations?.[ownFileSystem];
   if (provisioner !== volumeProvisioner) {
-    const fix =
-      "Use a cluster with block volumes, such as the embedded cluster or a cloud cluster, or remove the power faults.";
-    return folders.test(provisioner) ? { found: `volumes of ${provisioner} are folders`, fix } : undefined;
+    return folders.test(provisioner)
+      ? { found: `volumes of ${provisioner} are folders`, fix: blockVolumesFix }
+      : undefined;
   }
   if (own === "true") return undefined;
   return own === undefined

@@ -85,6 +85,12 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
     );
   });
 
+  test("doctor tries link faults on the node, with the images that the run has loaded", async () => {
+    const { stdout, stderr } = await orrery(["doctor", "--json"], env);
+    const tried = ["packet queue", "packet duplication"].map((name) => expect.objectContaining({ name, status: "ok" }));
+    expect(JSON.parse(stdout), stderr).toEqual(expect.arrayContaining(tried));
+  });
+
   describeExtended("partitions and interruptions", () => {
     test("a store goes on where some member reaches a majority, stops where none does, and agrees in the end", async () => {
       const run = await runWith("45s", partitions);

@@ -50,19 +50,19 @@ describe("whether agents may change links", () => {
       config,
       agentObjects("orrery-kv", (name) => `example.org/${name}:1`),
     );
-  const addNode = async (name: string, kernelVersion: string): Promise<void> => {
+  const addNode = async (name: string, operatingSystem: string): Promise<void> => {
     const conditions = [{ type: "Ready", status: "True" }];
-    const status = { conditions, nodeInfo: { operatingSystem: "linux", kernelVersion } };
+    const status = { conditions, nodeInfo: { operatingSystem, kernelVersion: "4.18.0" } };
     await made("/api/v1/nodes", { metadata: { name }, status });
     await server.send("PATCH", `/api/v1/nodes/${name}`, { spec: { taints: null } }, merge); // each comes with one
   };
 
-  test("an old kernel is named, one that will do is not", async () => {
-    await addNode("new", "5.15.0-1");
+  test("a node without Linux is named, and the kernel version decides nothing", async () => {
+    await addNode("one", "linux");
     expect(await check()).toMatchObject({ status: "ok" });
-    await addNode("old", "5.4.0-99-generic");
-    expect(await check()).toMatchObject({ status: "fail", found: "node old runs linux 5.4.0-99-generic" });
-    await server.send("DELETE", "/api/v1/nodes/old");
+    await addNode("other", "windows");
+    expect(await check()).toMatchObject({ status: "fail", found: "node other runs windows" });
+    await server.send("DELETE", "/api/v1/nodes/other");
   });
 
   test("a policy of the cluster is asked, and its reason told", async () => {

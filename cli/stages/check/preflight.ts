@@ -26,6 +26,7 @@ import { targetTraits } from "../../../targets/registry.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import type { Console } from "../../terminal/console.ts";
 import { type ChosenTarget, defaultTarget } from "../prepare/target.ts";
+import { earlyFaultChecks, linkFaultChecks } from "./fault-support.ts";
 
 /** Checks that an experiment, a run included, fits into a cluster: compares its requests with what is left. */
 export async function preflightChecks(
@@ -140,11 +141,32 @@ export async function requirePreflight(
   for (const { name, status, found, needed } of checks) {
     if (name === architectureCheck && status === "warn") console.warn(`${found}; needed: ${needed}`);
   }
+  const cluster = `context "${connection.context}"`;
+  requirePassed(checks, plan.experiment, cluster);
+  const linkChecks = await linkFaultChecks(chosen, connection, plan.experiment);
+  requirePassed(linkChecks, plan.experiment, cluster);
+  for (const { name, status, found } of linkChecks) {
+    if (status === "warn") console.warn(`${name}: ${found}`);
+  }
+}
+
+/**
+ * Refuses faults that the target does not support, before its cluster is created or an image is built.
+ *
+ * @throws EnvironmentError
+ */
+export async function requireSupportedFaults(
+  chosen: ChosenTarget,
+  running: TargetConnection | undefined,
+  experiment: Experiment,
+): Promise<void> {
+  const cluster = running === undefined ? `target ${chosen.name}` : `context "${running.context}"`;
+  requirePassed(await earlyFaultChecks(chosen, running, experiment), experiment, cluster);
+}
+
+function requirePassed(checks: readonly Check[], { name }: Experiment, cluster: string): void {
   const failed = checks.filter((check) => check.status === "fail");
   if (failed.length === 0) return;
   const lines = failed.map((check) => `${check.name}: ${check.found}; needed: ${check.needed}. ${check.fix}`);
-  throw new EnvironmentError(
-    `${plan.experiment.name} failed the preflight checks for context "${connection.context}".`,
-    lines.join("\n  "),
-  );
+  throw new EnvironmentError(`${name} failed the preflight checks for ${cluster}.`, lines.join("\n  "));
 }

@@ -87,6 +87,7 @@ test("a fault rules nothing out if one of its runs broke the network", async () 
 test("a search names the properties that no run checked", async () => {
   const { record } = await searched(2, [], { notChecked: ["service"] });
   expect(studyText(record)).toContain("Nothing broke it: 2 faults in 2 runs. Not checked: service.");
+  expect(studyText({ ...record, omittedFaults: ["disk"] })).toContain("service. Not supported by the cluster: disk.");
 });
 
 test("a share is ruled out when it would have shown in 95 of 100 searches", () => {

@@ -1,0 +1,114 @@
+import type { TargetConnection } from "../../../components/cluster-target.ts";
+import { agentName, namespaceOf } from "../../../components/names.ts";
+import { changesLinks, faultsNeed } from "../../../components/workload/run-spec.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { kindNeeds, type WrittenFaultKind } from "../../../schema/faults.ts";
+import { linkFaults } from "../../../schema/link-faults.ts";
+import { tolerationsOf } from "../../../schema/placement.ts";
+import { findImages } from "../../../targets/images.ts";
+import { answered, coreApi, kubeConfigOf, serverVersion } from "../../../targets/kube-client.ts";
+import { closedBecause } from "../../../targets/preflight/free-capacity.ts";
+import { type KernelChecks, kernelChecks } from "../../../targets/preflight/kernel-checks.ts";
+import { faultChecks, type NodeFacts } from "../../../targets/preflight/node-checks.ts";
+import { folderVolumesCheck, powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
+import { targetProgram, targetTraits } from "../../../targets/registry.ts";
+import type { Check } from "../../../toolchain/doctor.ts";
+import { OrreryHome } from "../../../toolchain/home.ts";
+import type { ChosenTarget } from "../prepare/target.ts";
+
+/** Returns the cluster's version, and its nodes that accept the experiment's pods. */
+async function openNodes(connection: TargetConnection, experiment: Experiment | undefined): Promise<NodeFacts> {
+  const config = kubeConfigOf(connection);
+  const { items } = await answered(config, () => coreApi(config).listNode());
+  const tolerations = experiment === undefined ? [] : tolerationsOf(experiment);
+  const nodes = items.filter((node) => closedBecause(node, tolerations) === undefined);
+  return { version: await serverVersion(config), nodes };
+}
+
+/** Checks the faults that a cluster may never support, before a cluster is created or an image is built. */
+export async function earlyFaultChecks(
+  { name, settings }: ChosenTarget,
+  running: TargetConnection | undefined,
+  experiment: Experiment,
+): Promise<Check[]> {
+  const needsFileSystems = faultsNeed(experiment, "own-file-system");
+  if (running === undefined) {
+    return needsFileSystems && (await targetProgram(name)).hasFolderVolumes ? [folderVolumesCheck(name)] : [];
+  }
+  const checks: Check[] = [];
+  if (faultsNeed(experiment, "x86-64")) {
+    const kinds = [...experiment.faults.map(({ kind }) => kind), ...(experiment.prepareFor ?? [])];
+    const facts = await openNodes(running, experiment);
+    if (facts.nodes.length > 0) checks.push(...faultChecks([...new Set(kinds)], facts)); // Nodes may still be starting.
+  }
+  if (needsFileSystems && (await targetProgram(name)).hasFolderVolumes) {
+    const { storageClass } = await targetTraits(name, settings.options);
+    checks.push(await powerCheck(kubeConfigOf(running), { namespace: namespaceOf(experiment.name), storageClass }));
+  }
+  return checks;
+}
+
+/** Tries link faults on the cluster's nodes. Returns undefined where Chaos Mesh changes the links instead of the agents. */
+async function tryKernels(
+  { name, module, settings }: ChosenTarget,
+  connection: TargetConnection,
+  { nodes }: NodeFacts,
+  successes?: string,
+): Promise<KernelChecks | undefined> {
+  if ((await targetTraits(name, settings.options)).networkFaults !== undefined) return undefined;
+  const { images } = await findImages(module, settings, [agentName, "shell"]);
+  const provide = module.takesImages
+    ? `run \`npx orrery images load ${agentName} shell --target ${name}\``
+    : `pass --image ${agentName}=<reference>`;
+  const retry = `If an image is missing, ${provide}. \`up\` and \`run\` try again if the experiment has link faults.`;
+  return await kernelChecks(kubeConfigOf(connection), nodes, { images, retry, successes });
+}
+
+/** Tries the link faults of an experiment, unless they have worked since the nodes booted. */
+export async function linkFaultChecks(
+  chosen: ChosenTarget,
+  connection: TargetConnection,
+  experiment: Experiment,
+): Promise<Check[]> {
+  if (!changesLinks(experiment)) return [];
+  const facts = await openNodes(connection, experiment);
+  const kernels = await tryKernels(chosen, connection, facts, OrreryHome.fromEnvironment().linkTrials);
+  if (kernels === undefined) return [];
+  const needsDuplication = kernels.queue.status !== "fail" && faultsNeed(experiment, "packet-duplication");
+  return needsDuplication ? [kernels.queue, kernels.duplication] : [kernels.queue];
+}
+
+/** Always tries link faults, for `orrery doctor`. A missing feature that the experiment does not need is a warning. */
+export async function possibleLinkFaultChecks(
+  chosen: ChosenTarget,
+  connection: TargetConnection,
+  experiment: Experiment | undefined,
+): Promise<Check[]> {
+  const kernels = await tryKernels(chosen, connection, await openNodes(connection, experiment));
+  if (kernels === undefined) return [];
+  const weigh = (check: Check, isNeeded: boolean): Check =>
+    check.status === "fail" && !isNeeded ? { ...check, status: "warn" } : check;
+  const queue = weigh(kernels.queue, experiment !== undefined && changesLinks(experiment));
+  if (kernels.duplication.found === queue.found && queue.status !== "ok") return [queue];
+  return [queue, weigh(kernels.duplication, experiment !== undefined && faultsNeed(experiment, "packet-duplication"))];
+}
+
+/** Returns those of the fault kinds that a cluster does not support, each with the reason. */
+export async function unsupportedFaults(
+  chosen: ChosenTarget,
+  connection: TargetConnection,
+  experiment: Experiment,
+  kinds: readonly WrittenFaultKind[],
+): Promise<Map<WrittenFaultKind, string>> {
+  const facts = await openNodes(connection, experiment);
+  if (facts.nodes.length === 0) return new Map(); // The preflight checks report this.
+  const kernels = await tryKernels(chosen, connection, facts, OrreryHome.fromEnvironment().linkTrials);
+  const unsupported = new Map<WrittenFaultKind, string>();
+  for (const kind of kinds) {
+    const kernel = kindNeeds(kind, "packet-duplication") ? kernels?.duplication : kernels?.queue;
+    const checks = kind in linkFaults ? [kernel] : faultChecks([kind], facts);
+    const failed = checks.find((check) => check?.status === "fail");
+    if (failed !== undefined) unsupported.set(kind, `${failed.found}; needed: ${failed.needed}`);
+  }
+  return unsupported;
+}
