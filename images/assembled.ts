@@ -12,6 +12,9 @@ import { hashFiles } from "./folder.ts";
 /** The script that builds a Go program, relative to the project. */
 export const goInstallScript = "images/go-install.sh";
 
+/** Scripts name these programs by their path in the `#!` line, so the PATH does not suffice. */
+const interpreters = ["bin/sh", "usr/bin/env"];
+
 /** The recipe of an image that an experiment describes with `go`, `packages`, `conda` and `files`. */
 export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) {
   // Programs from conda-forge use the C library of the system.
@@ -25,6 +28,7 @@ export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) 
     entrypoint: go === undefined ? [] : [`/usr/local/bin/${goProgramName(go)}`],
     values: {
       BUILDER: `\${${go === undefined ? "NODE" : "GO"}}`,
+      INTERPRETERS: interpreters.join(" "),
       COMPILE: go === undefined ? "" : compile,
       // The members' user owns the files, so that it can use those that only their owner may read.
       FILES: [
@@ -42,16 +46,17 @@ export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) 
   };
 }
 
-/** Adds busybox and its commands to the root of an image, and /bin/sh unless a package provides it. */
+/** Adds busybox and its commands to the root of an image, and the interpreters that no package provides. */
 export async function placeBusybox(root: string, { home, signal }: ImageWork): Promise<void> {
   const busybox = join(await unpackPackages(home, ["busybox-static"], { signal }), "bin/busybox");
   await cp(busybox, join(root, "busybox/busybox"));
   for (const command of (await run(busybox, ["--list"], { signal })).trim().split("\n")) {
     if (command !== "busybox") await symlink("busybox", join(root, "busybox", command));
   }
-  await mkdir(join(root, "bin"), { recursive: true });
-  const shell = join(root, "bin/sh");
-  if ((await ifMissing(lstat(shell), undefined)) === undefined) await symlink("/busybox/busybox", shell);
+  for (const path of interpreters.map((one) => join(root, one))) {
+    await mkdir(dirname(path), { recursive: true });
+    if ((await ifMissing(lstat(path), undefined)) === undefined) await symlink("/busybox/busybox", path);
+  }
 }
 
 /**

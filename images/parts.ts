@@ -6,7 +6,7 @@ import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { ifMissing } from "../toolchain/files.ts";
 import { runGoInstall } from "../toolchain/go-build.ts";
-import { unpackedName, unpackPackages } from "../toolchain/packages.ts";
+import { alternativesScript, unpackedName, unpackPackages } from "../toolchain/packages.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { ownSources, type ToolSpec } from "../toolchain/tool-spec.ts";
 import { tools } from "../toolchain/versions.ts";
@@ -146,8 +146,9 @@ export async function placeSources(part: ImagePart, folder: string, work: ImageW
       return;
     case "npm-project": // Docker makes native parts, for the system of the image
       return await placeProject({ ...part, rebuild: [] }, join(folder, part.to), work);
+    case "busybox": // every assembled image has this part, and its build file runs the script
+      return await cp(join(sourceRoot, alternativesScript), join(folder, alternativesScript));
     case "node":
-    case "busybox":
     case "distribution":
       return;
   }

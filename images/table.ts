@@ -336,9 +336,6 @@ export function recipeOf(name: ImageName): ImageSpec {
     throw new EnvironmentError(`Only the experiment that describes ${name} can build it.`, nameTheExperiment);
   }
   if (!isPackagesImage(name)) return images[name];
-  return {
-    description: "programs of the distribution",
-    buildFile: "packages.Containerfile",
-    parts: [{ kind: "distribution", packages: packagesIn(name), complete: true, to: "root-of-image" }],
-  };
+  // BusyBox's sh and env would run BusyBox's commands, such as awk, in place of those of the packages.
+  return assembledRecipe({ packages: [...new Set([...packagesIn(name), "dash", "coreutils"])] });
 }

@@ -10,6 +10,7 @@ import { exec, run } from "./exec.ts";
 import { type OrreryHome, requireDiskSpace } from "./home.ts";
 import { withLock } from "./lock.ts";
 import { runTask, silentProgress } from "./progress.ts";
+import { sourceRoot } from "./source-root.ts";
 import type { PackageNames, ToolSpec } from "./tool-spec.ts";
 import { aliasesFor, wrapperFor } from "./wrappers.ts";
 
@@ -49,9 +50,12 @@ export async function makeFromPackages(
   );
 }
 
+/** The script that links programs such as `java` and `awk` among unpacked packages, relative to the project. */
+export const alternativesScript = "toolchain/link-alternatives.sh";
+
 /**
- * The files of exactly these Debian packages, without what they depend on unless `complete`, in a folder of the cache: the
- * root of an image. The same call again returns the same folder without work.
+ * Unpacks Debian packages into a folder of the cache, as the root of an image. `complete` adds their dependencies and the
+ * links of their alternatives. The same call again returns the same folder without work.
  *
  * @returns the folder
  */
@@ -77,6 +81,7 @@ export async function unpackPackages(
         await mkdir(root);
         await unpackArchives(archives, root, { signal: context.signal, withCLibrary: true });
         if (await isMergedSystem()) await mergeFolders(root);
+        if (complete) await run("sh", [join(sourceRoot, alternativesScript), root, ...archives], { signal });
         await writeFile(join(folder, packageList), `${JSON.stringify(await describeArchives(archives), null, 2)}\n`);
         const origin = { name: sorted.join(" "), version: distribution(), source: "package", verified } as const;
         await seal(folder, { ...origin, programs: {} });
@@ -88,8 +93,10 @@ export async function unpackPackages(
 }
 
 /** Name of the folder that {@link unpackPackages} makes for packages: the same on every machine with this distribution. */
-export const unpackedName = (names: readonly string[], complete = false): string =>
-  `sysroot-${shortHash([packageList, ...(complete ? ["complete"] : []), distribution(), process.arch, ...[...new Set(names)].sort()])}`;
+export function unpackedName(names: readonly string[], complete = false): string {
+  const script = complete ? [readFileSync(join(sourceRoot, alternativesScript), "utf8")] : [];
+  return `sysroot-${shortHash([packageList, ...script, distribution(), process.arch, ...[...new Set(names)].sort()])}`;
+}
 
 /**
  * True from Debian 13 and Ubuntu 24.04 on: their packages hold everything below /usr, and only an installed system has

@@ -9,7 +9,7 @@ import { imagesOf } from "../../../components/images.ts";
 import { contentTag } from "../../../images/archives.ts";
 import { buildFileOf, imagesIn } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
-import { compilerImages, type ImageName } from "../../../images/table.ts";
+import { compilerImages, type ImageName, recipeOf } from "../../../images/table.ts";
 import { assembledImage, goProgramName } from "../../../schema/assembled-image.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { findImages, planImages } from "../../../targets/images.ts";
@@ -54,6 +54,15 @@ test("packages alone keep their image, and each other description has an image o
   const files = [{ "/a": "one" }, { "/a": "two" }, { "/b/a": "one" }].map((files) => ({ packages, files }));
   expect(new Set([...others, ...files].map(assembledImage)).size).toBe(8);
 });
+
+test.each([{ packages: ["curl"] }, { go }, { conda: ["etcd=3.4.16"] }, { files: { "/node": "node" } }])(
+  "both builders give the image %j a shell",
+  async (image) => {
+    const name = assembledImage(image);
+    expect(await buildFileOf(name)).toMatch(/sh \/link-alternatives\.sh .*for path in bin\/sh usr\/bin\/env;/s);
+    expect(recipeOf(name).parts).toContainEqual({ kind: "busybox", to: "root-of-image" });
+  },
+);
 
 test("conda packages need a version, come with the C library, and determine the image", async () => {
   const folder = await scratch();
@@ -107,6 +116,7 @@ test("Docker compiles the Go program, also where it substitutes a published imag
   expect(text).toContain('ENTRYPOINT ["/usr/local/bin/node"]');
   await writeContext(name, context, { home: new OrreryHome({ root: context }) });
   expect(await readFile(join(context, "images/go-install.sh"), "utf8")).toContain("go install");
+  expect(await readFile(join(context, "toolchain/link-alternatives.sh"), "utf8")).toContain("update-alternatives");
 });
 
 test("the published image is used where its registry answers, and the substitute from the day it was needed", async () => {
