@@ -23,10 +23,23 @@ interface Archive {
 const checksumBytes = 32;
 const checksum = (bytes: Uint8Array): Buffer => createHash("sha256").update(bytes).digest();
 
-function requireSize(bytes: number, limit: number, state: string): void {
-  if (bytes <= limit) return;
-  const advice = "Delete what members do not need, or put large files into the image.";
-  throw new Error(`the result of setup exceeds the limit of ${limit / 1e6} MB ${state}. ${advice}`);
+/** The first file that has a content. */
+interface StoredFile {
+  readonly source: string;
+  readonly size: number;
+}
+
+const megabytes = (bytes: number): string => `${Number((bytes / 1e6).toFixed(2))} MB`;
+
+function tooLarge(limit: number, state: string, files: readonly StoredFile[]): Error {
+  const largest = files
+    .toSorted((one, other) => other.size - one.size)
+    .slice(0, 5)
+    .map(({ source, size }) => `\n  ${source} (${megabytes(size)})`);
+  return new Error(
+    `the result of setup exceeds the limit of ${megabytes(limit)} ${state}. Identical files count once. The largest files ${state} are:${largest.join("")}\n` +
+      "Delete what members do not need, or put large files into the image.",
+  );
 }
 
 /**
@@ -37,12 +50,15 @@ function requireSize(bytes: number, limit: number, state: string): void {
  */
 export function pack(root: string, members: number, twins?: Twins): Buffer[] {
   const folders = ["shared", ...Array.from({ length: members }, (_, ordinal) => String(ordinal))];
-  const { entries, contents }: Archive = { entries: [], contents: {} };
+  const entries: Entry<string>[] = [];
+  const files = new Map<string, StoredFile>();
   let bytes = 0;
-  const addContent = (content: Buffer): string => {
-    const key = checksum(content).toString("hex");
-    if (contents[key] === undefined) bytes += content.length;
-    contents[key] = content;
+  const addContent = (source: string, size: number): string => {
+    // A file that exceeds the limit by itself may not fit into memory.
+    const key = size > setupLimits.files ? source : checksum(fs.readFileSync(source)).toString("hex");
+    if (files.has(key)) return key;
+    files.set(key, { source, size });
+    bytes += size;
     return key;
   };
   const add = (path: string): void => {
@@ -50,12 +66,11 @@ export function pack(root: string, members: number, twins?: Twins): Buffer[] {
     const stats = fs.lstatSync(source);
     const mode = stats.mode & 0o777;
     bytes += path.length;
-    requireSize(bytes + stats.size, setupLimits.files, "before compression");
     if (stats.isDirectory()) {
       entries.push({ path, mode });
       for (const name of fs.readdirSync(source)) add(`${path}/${name}`);
     } else if (folders.includes(path)) throw new Error(`${source} must be a folder.`);
-    else if (stats.isFile()) entries.push({ path, mode, content: addContent(fs.readFileSync(source)) });
+    else if (stats.isFile()) entries.push({ path, mode, content: addContent(source, stats.size) });
     else if (stats.isSymbolicLink()) entries.push({ path, mode, target: fs.readlinkSync(source) });
     else throw new Error(`${source} is a socket, pipe or device, which cannot be stored. Delete it.`);
   };
@@ -65,13 +80,19 @@ export function pack(root: string, members: number, twins?: Twins): Buffer[] {
     throw new Error(`setup wrote ${join(root, stray)}, which no member would receive. ${advice}`);
   folders.forEach(add);
   if (entries.length === folders.length) throw new Error(`setup wrote no files. ${advice}`);
+  if (bytes > setupLimits.files) throw tooLarge(setupLimits.files, "before compression", [...files.values()]);
 
+  const contents = Object.fromEntries([...files].map(([key, { source }]) => [key, fs.readFileSync(source)]));
   const compressed = gzipSync(
     encode({ entries: twins ? withTwins(entries, members, twins, root) : entries, contents }),
   );
   const archive = Buffer.concat([checksum(compressed), compressed]);
   const { part } = setupLimits;
-  requireSize(archive.length, part * setupSecrets.length, "after compression");
+  const capacity = part * setupSecrets.length;
+  if (archive.length > capacity) {
+    const sizes = [...files.values()].map(({ source }) => ({ source, size: gzipSync(fs.readFileSync(source)).length }));
+    throw tooLarge(capacity, "after compression", sizes);
+  }
   return setupSecrets.map((_, index) => archive.subarray(index * part, (index + 1) * part));
 }
 

@@ -109,6 +109,26 @@ describe("the archive", () => {
     expect(packed).toThrow(message);
   });
 
+  test("counts identical files once, also if two copies would exceed the limit", () => {
+    const blocks = Buffer.alloc(17_000_000, "block");
+    for (const folder of [0, 1, 2]) write(`in/${folder}/blocks`, blocks);
+    extract("2");
+    expect(fs.readFileSync(at("out/blocks")).equals(blocks)).toBe(true);
+  });
+
+  test("names the largest distinct files if it is too large", () => {
+    write("in/shared/genesis", Buffer.alloc(1_000_000));
+    for (const folder of [0, 1]) write(`in/${folder}/blocks`, Buffer.alloc(16_000_000));
+    write("in/2/state", Buffer.alloc(17_000_000));
+    expect(packed).toThrow(/are:\n.*2\/state \(17 MB\)\n.*0\/blocks \(16 MB\)\n.*genesis \(1 MB\)\nDelete/);
+  });
+
+  test("ranks files by their compressed size if only that is too large", () => {
+    write("in/0/zeros", Buffer.alloc(20_000_000));
+    write("in/1/random", randomBytes(8_100_000));
+    expect(packed).toThrow(/after compression are:\n.*1\/random \(8.1 MB\)\n.*0\/zeros \(0.02 MB\)/);
+  });
+
   test("is not unpacked from the parts of two results", () => {
     const [first = [], second = []] = [1, 2].map(() => {
       write("in/shared/genesis", randomBytes(1_100_000));
