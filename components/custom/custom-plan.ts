@@ -48,6 +48,10 @@ const podListsOf = ([members, ...others]: readonly Pick<GroupPlan, "group" | "po
   groups: Object.fromEntries(others.map(({ group, pods }) => [group, pods])),
 });
 
+/** Returns the reference of an image, given the references of the images that Orrery builds. */
+export const referenceOf = (image: Section["image"], images: (name: string) => string): string =>
+  typeof image === "string" ? image : images(madeImage(image));
+
 /** Plans the groups of a network, the one that answers operations first; texts have their values. */
 export function planGroups(network: Section, namespace: string, images: (name: string) => string): GroupPlan[] {
   const places = sectionsOf(network).map(([group, section]) => {
@@ -61,11 +65,10 @@ export function planGroups(network: Section, namespace: string, images: (name: s
   const variables = podListsOf(places, network);
   return places.map(({ section, ...place }) => {
     const owner = place.group === memberGroup ? "network" : `network.groups.${place.group}`;
-    const image = section.image ?? network.image;
     return {
       ...section,
       ...place,
-      image: typeof image === "string" ? image : images(madeImage(image)),
+      image: referenceOf(section.image ?? network.image, images),
       ports: portsFor("TCP", section.ports),
       udpPorts: portsFor("UDP", section.ports),
       ...fillPodTexts(section, owner, place.pods, variables),

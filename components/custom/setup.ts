@@ -15,7 +15,7 @@ import { containerOf, dataVolume, podOf, readOnly } from "../kubernetes/pod.ts";
 import { Program } from "../kubernetes/program.ts";
 import type { NetworkArgs } from "../network-handle.ts";
 import { grant } from "../workload/conductor.ts";
-import type { GroupPlan, SetupPlan } from "./custom-plan.ts";
+import { type GroupPlan, referenceOf, type SetupPlan } from "./custom-plan.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 
@@ -59,7 +59,7 @@ const step = (name: "store" | "start", settings: StoreStep | StartStep, target: 
 export function createSetup(
   name: string,
   { experiment, namespace, target, deployed }: NetworkArgs<"custom">,
-  { command, inputs, members, twins }: SetupPlan,
+  { command, image, inputs, members, twins }: SetupPlan,
   { pod, needs, parent }: { pod: GroupPod; needs: readonly pulumi.Resource[]; parent: pulumi.Resource },
 ): pulumi.Resource {
   const owner = { instance: experiment.name, name: setupName, component: setupName };
@@ -105,6 +105,7 @@ export function createSetup(
       {
         ...container,
         name: setupName,
+        ...(image !== undefined && { image: referenceOf(image, target.images) }),
         command,
         resources: briefly(cpuLimitOf(members), Math.max(members.memory, 256 * 2 ** 20)),
         volumeMounts: [...container.volumeMounts, result.mount],

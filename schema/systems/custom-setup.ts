@@ -2,7 +2,7 @@ import { z } from "zod";
 import { Language, templateField } from "../expressions.ts";
 import type { Finding } from "../fixes.ts";
 import { setupPath } from "../setup.ts";
-import { absolutePath, type PodSection, podLists } from "./custom-pods.ts";
+import { absolutePath, image, type PodSection, podLists } from "./custom-pods.ts";
 
 /** The setup command runs once for the whole network, so its placeholders cannot refer to a current pod. */
 export const setupLanguage = new Language(podLists, { forPrograms: true });
@@ -17,6 +17,10 @@ export const setupSchema = z
           "Command that writes /setup/shared/ and /setup/<ordinal>/. ORRERY_MEMBERS lists the members' host names.",
         examples: [["sh", "/setup.sh"]],
       }),
+    image: image.optional().meta({
+      description: "Image that runs the command, in any form of `network.image`. Default: the members' image.",
+      examples: [{ packages: ["openssl"] }],
+    }),
     copyTo: absolutePath.optional().meta({
       description: "Folder in the volume that receives a copy of the member's folder when the volume is new.",
       examples: ["/data"],
@@ -24,7 +28,7 @@ export const setupSchema = z
   })
   .meta({
     description:
-      "Creates keys and a genesis once, in the members' image, before any member starts. A member reads them from /setup/member/ and /setup/shared/.",
+      "Creates keys and a genesis once, before any member starts. A member reads them from /setup/member/ and /setup/shared/.",
     examples: [{ command: ["sh", "/setup.sh"] }],
   });
 

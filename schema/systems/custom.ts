@@ -162,9 +162,9 @@ export const custom = defineSystem({
     section.role === undefined ? { member: podCount(section) } : { leader: 1, follower: podCount(section) - 1 },
   cpuLimit: cpuLimitOf,
   secrets: (section) => secretsOf([section, ...Object.values(section.groups)]),
-  images: ({ image, groups }) => [
+  images: ({ image, groups, setup }) => [
     ...new Set(
-      [image, ...Object.values(groups).map((group) => group.image)].flatMap((one) =>
+      [image, ...Object.values(groups).map((group) => group.image), setup?.image].flatMap((one) =>
         typeof one === "object" ? [madeImage(one)] : [],
       ),
     ),

@@ -1,6 +1,7 @@
 import type { V1Job, V1NetworkPolicy, V1Service, V1StatefulSet } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { setupInputs } from "../../../components/custom/setup-plan.ts";
+import { imagesOf } from "../../../components/images.ts";
 import { deployedOf } from "../../../components/kubernetes/deployed.ts";
 import { planDeployment } from "../../../components/plan.ts";
 import type { WrittenExperiment } from "../../../schema/experiment.ts";
@@ -55,6 +56,20 @@ describe("setup", () => {
     expect(pod?.automountServiceAccountToken).toBe(false);
     expect(mounts(command)).toEqual(["tmp", "data", "files", "files", "files", "setup"]);
     expect(mounts(pod?.containers[0])).toContain("token");
+  });
+
+  test.each([
+    ["tools:1", "tools:1"],
+    [{ packages: ["openssl"] }, "orrery.dev/packages__openssl:0123456789ab"],
+  ])("runs in its own image %j, which the members do not use", async (image, reference) => {
+    const { find, pod } = await rendered({ setup: { ...setup, image } });
+    expect(find<V1Job>("Job", "setup").spec?.template.spec?.initContainers?.at(-1)?.image).toBe(reference);
+    expect(pod("member")).toEqual((await rendered()).pod("member"));
+  });
+
+  test("has its image built with those of the members", () => {
+    const experiment = experimentWith({ setup: { ...setup, image: { packages: ["openssl"] } } });
+    expect(imagesOf(experiment, false)).toContain("packages__openssl");
   });
 
   test("only the init container mounts the archive, and a group unpacks no member's folder", async () => {
