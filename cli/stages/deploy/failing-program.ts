@@ -41,6 +41,8 @@ export interface ProgramFailure {
   readonly found: string;
   /** What to do, where its log does not have to be asked. */
   readonly remedy?: string;
+  /** The first word of the command, if the image has no such program. */
+  readonly missing?: string | undefined;
   readonly state: "not started" | "ended" | "unready";
   /** No waiting will help. */
   readonly isFinal: boolean;
@@ -146,6 +148,15 @@ const notThere =
 /** Messages of a runtime that gave up on the container, or on its sandbox, because the node was too slow. */
 const timedOut = /context (deadline exceeded|canceled)|namespace path: /;
 
+function startRemedy(missing: string | undefined): string {
+  const field = "`command` (in `args` if there is neither a command nor an entrypoint)";
+  if (missing === undefined) return `The first word in ${field} must be a program that the image's user can execute.`;
+  if (/(^|\/)(ba)?sh$/.test(missing)) {
+    return `The image does not contain the shell ${missing}. Use an image that has it, or start the program directly with \`command\`.`;
+  }
+  return `The image does not contain ${missing}. Add the program to the image, or write its full path in ${field}.`;
+}
+
 function endOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | undefined {
   const { state, lastState, restartCount } = container;
   const end = state?.running === undefined ? (state?.terminated ?? lastState?.terminated) : undefined;
@@ -159,11 +170,15 @@ function endOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | 
       return { container, reason, state: "not started", isFinal, found: "timed out while starting", remedy };
     }
     const why = message.replace(/^.*?(?=exec: )/s, "").replace(/: unknown$/, "");
+    const missing = /^exec: "(.+?)": (executable file not found|stat .*no such file)/.exec(why)?.[1];
     return {
-      ...{ container, reason, state: "not started", isFinal: isFinal || notThere.test(message) },
+      container,
+      reason,
+      state: "not started",
+      isFinal: isFinal || notThere.test(message),
       found: `cannot be started: ${why.trim()}`,
-      remedy:
-        "Fix `command`, or `args` if the image has an entrypoint: the first word must be the program's path in the image.",
+      missing,
+      remedy: startRemedy(missing),
     };
   }
   const times = isFinal ? ` ${restartCount} times` : "";

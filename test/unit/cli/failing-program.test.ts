@@ -1,5 +1,6 @@
 import type { CoreV1Event, V1ContainerState, V1ContainerStateTerminated, V1Pod } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
+import { failedSetupText } from "../../../cli/stages/deploy/failed-setup.ts";
 import { failingProgramText } from "../../../cli/stages/deploy/failing-program.ts";
 import { listeningProblem } from "../../../cli/stages/deploy/listening.ts";
 
@@ -86,7 +87,9 @@ test("a program that its image does not have is told at the first attempt; one t
     'failed to create containerd task: runc create failed: exec: "nod": executable file not found in $PATH: unknown';
   const missing = pod(1, undefined, { reason: "StartError", exitCode: 128, message });
   const said = await textFor("", [missing]);
-  expect(said).toMatch(/cannot be started: exec: "nod": executable file not found in \$PATH\.\n {2}Fix `command`/);
+  expect(said).toMatch(
+    /cannot be started: exec: "nod": executable file not found in \$PATH\.\n {2}The image does not contain nod\./,
+  );
   expect(
     await textFor("", [pod(1, undefined, { reason: "StartError", message: "too many open files" })]),
   ).toBeUndefined();
@@ -125,4 +128,21 @@ test("a sidecar or init container that keeps crashing is reported, and an init c
   expect(
     await textFor("", asInit(pod(5, { terminated: { exitCode: 0, finishedAt: new Date(60_000) } }))),
   ).toBeUndefined();
+});
+
+test.each([
+  ['exec: "sh": executable file not found in $PATH', "The image does not contain the shell sh."],
+  ['exec: "/bin/bash": stat /bin/bash: no such file or directory', "The image does not contain the shell /bin/bash."],
+  ['exec: "/run.sh": stat /run.sh: no such file or directory', "The image does not contain /run.sh."],
+  ['exec: "/node": permission denied', "must be a program that the image's user can execute"],
+])("the advice for %s names the cause", async (message, advice) => {
+  expect(await textFor("", [pod(1, undefined, { reason: "StartError", message })])).toContain(advice);
+});
+
+test("a setup command that the image lacks points to setup.image", async () => {
+  const message = 'runc create failed: exec: "sh": executable file not found in $PATH: unknown';
+  const metadata = { name: "setup-x", labels: { "app.kubernetes.io/name": "setup" } };
+  const setup = { ...pod(0, undefined, { reason: "StartError", message }), metadata };
+  const access = { log: async () => "", run: async () => "" };
+  expect(await failedSetupText(access, [setup], 0)).toContain("The image does not contain sh. Set `setup.image`");
 });
