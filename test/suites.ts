@@ -159,6 +159,18 @@ export const suites = {
     include: integration("oldest-node"),
     covers: ["cli/orrery.js", "cli/commands"],
   },
+  /** Programs from Debian packages: the proof-of-work example and a JVM. */
+  packages: {
+    level: "all",
+    include: e2e("litecoin", "jvm"),
+    setup: ["cluster"],
+    covers: [
+      "examples/litecoin*",
+      "examples/{setup,connectors}/litecoin*",
+      "images/assembled*",
+      "toolchain/{packages.ts,link-alternatives.sh}",
+    ],
+  },
   corrupt: {
     level: "all",
     include: e2e("corrupt"),

@@ -43,7 +43,10 @@ export const command = new Command()
     const experiment = `${system}.yaml`;
     const included = [...example(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
     const files = new Map([[resolve(experiment), firstExperiment(experiment)]]);
-    for (const file of included) files.set(resolve(file), example(file));
+    for (const file of included) {
+      // Variants of an example share these files.
+      if (!existsSync(file) || readFileSync(file, "utf8") !== example(file)) files.set(resolve(file), example(file));
+    }
     if (options.workflow === true) {
       const folder = join(project, ".github/workflows");
       files.set(join(folder, "preview.yml"), await readFile(join(sourceRoot, "ci/workflow.yml"), "utf8"));

@@ -71,6 +71,15 @@ test("an example comes with its connector, and with the command that installs th
   );
 });
 
+test("a variant reuses the files of its example, unless they were changed", async () => {
+  const write = (name: string) => execute(process.execPath, [resolve("cli/orrery.js"), "new", name], { cwd });
+  expect((await write("litecoin")).stdout).toContain("setup/litecoin.conf");
+  expect((await write("litecoin-double-spend")).stdout).toContain("written: litecoin-double-spend.yaml\n");
+  await rm(join(cwd, "litecoin.yaml"));
+  await writeFile(join(cwd, "setup/litecoin.conf"), "changed");
+  expect((await write("litecoin")).stderr).toMatch(/setup\/litecoin\.conf.*already exists/s);
+});
+
 test.each(["study-kv", "../examples/kv", "chain"])("%s is refused with the list of examples", async (name) => {
   const { code, stderr } = await orreryNew(name);
   expect([code, await readdir(cwd)]).toEqual([3, []]);
