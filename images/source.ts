@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { z } from "zod";
 import { formerName } from "../schema/folder-image.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
-import { hostArchitecture, runsOn } from "./architecture.ts";
+import { hostArchitecture } from "./architecture.ts";
+import { runsOn } from "./image-architectures.ts";
 import { type ImageName, isImageName, upstreamImage } from "./table.ts";
 
 /** The source of an image: a registry, or this machine, which builds it. */

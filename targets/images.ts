@@ -1,7 +1,8 @@
-import { hostArchitecture, runsOn } from "../images/architecture.ts";
+import { hostArchitecture } from "../images/architecture.ts";
 import { type BuiltImage, builtBefore, imageReferences, imagesToBuild } from "../images/archives.ts";
 import { buildImages, requireCompilers, toolsIn } from "../images/build.ts";
 import { buildWithDocker, pullCompilers } from "../images/docker.ts";
+import { runsOn } from "../images/image-architectures.ts";
 import { parseReference } from "../images/reference.ts";
 import { type ImageFacts, imageSource, namedReference } from "../images/source.ts";
 import { type ImageName, isImageName } from "../images/table.ts";

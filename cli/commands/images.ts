@@ -1,11 +1,12 @@
 import { mkdir, stat, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { Command, Option } from "commander";
-import { type Architecture, hostArchitecture, recordArchitecture } from "../../images/architecture.ts";
+import { type Architecture, hostArchitecture } from "../../images/architecture.ts";
 import { imageReferences } from "../../images/archives.ts";
 import { buildImages, toolsIn } from "../../images/build.ts";
 import { writeContexts } from "../../images/contexts.ts";
 import { buildWithDocker, pushWithDocker } from "../../images/docker.ts";
+import { recordArchitecture } from "../../images/image-architectures.ts";
 import { type PushedImage, pushImages, type Registry, verifyImages } from "../../images/registry.ts";
 import { softwareBill } from "../../images/sbom.ts";
 import { type ImageName, type ImageSpec, images, isImageName } from "../../images/table.ts";

@@ -1,5 +1,5 @@
 import type { V1Node } from "@kubernetes/client-node";
-import { isAmd64Upstream, onlyArchitectureOf } from "../../images/architecture.ts";
+import { isAmd64Upstream, onlyArchitectureOf } from "../../images/image-architectures.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { tolerationsOf } from "../../schema/placement.ts";
 import type { Check } from "../../toolchain/doctor.ts";
