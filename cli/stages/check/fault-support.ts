@@ -8,13 +8,13 @@ import { tolerationsOf } from "../../../schema/placement.ts";
 import { findImages } from "../../../targets/images.ts";
 import { answered, coreApi, kubeConfigOf, serverVersion } from "../../../targets/kube-client.ts";
 import { closedBecause } from "../../../targets/preflight/free-capacity.ts";
-import { type KernelChecks, kernelChecks } from "../../../targets/preflight/kernel-checks.ts";
 import { faultChecks, type NodeFacts } from "../../../targets/preflight/node-checks.ts";
 import { folderVolumesCheck, powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { targetProgram, targetTraits } from "../../../targets/registry.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 import type { ChosenTarget } from "../prepare/target.ts";
+import { type KernelChecks, kernelChecks } from "./kernel-checks.ts";
 
 /** Returns the cluster's version, and its nodes that accept the experiment's pods. */
 async function openNodes(connection: TargetConnection, experiment: Experiment | undefined): Promise<NodeFacts> {

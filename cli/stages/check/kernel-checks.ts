@@ -3,8 +3,8 @@ import { existsSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { KubeConfig, V1Node } from "@kubernetes/client-node";
-import type { ClusterTarget } from "../../components/cluster-target.ts";
-import type { Check } from "../../toolchain/doctor.ts";
+import type { ClusterTarget } from "../../../components/cluster-target.ts";
+import type { Check } from "../../../toolchain/doctor.ts";
 import { type LinkTrial, tryLinkFaults } from "./link-trial.ts";
 
 /** Whether the nodes' kernels support link faults at all, and the duplication of packets. */

@@ -2,9 +2,9 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ApiException, type CoreV1Api, type KubeConfig, type V1Pod } from "@kubernetes/client-node";
 import { z } from "zod";
-import type { ClusterTarget } from "../../components/cluster-target.ts";
-import { linkTrialObjects, trialClient } from "../../components/workload/link-trial.ts";
-import { answered, coreApi, messageIn } from "../kube-client.ts";
+import type { ClusterTarget } from "../../../components/cluster-target.ts";
+import { linkTrialObjects, trialClient } from "../../../components/workload/link-trial.ts";
+import { answered, coreApi, messageIn } from "../../../targets/kube-client.ts";
 
 /** The result of a trial on one node. It is `unknown` if the trial could not run or gave no clear answer. */
 export type LinkTrial =
