@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { appendFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { z } from "zod";
+import { runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
 import { InputError, refusal } from "../../schema/errors.ts";
 import { firstSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
@@ -30,28 +31,28 @@ const exampleNames = readdirSync(join(sourceRoot, "examples"))
 
 /** `orrery new [system]`: a first experiment, and what a project needs around it. */
 export const command = new Command()
-  .argument("[system]", `system under test, or example: ${exampleNames.join(", ")}`, firstSystem)
+  .argument(
+    "[system]",
+    `system under test, or example: ${exampleNames.join(", ")}; with --workflow, also an existing file`,
+    firstSystem,
+  )
   .option("--workflow", "add GitHub workflows that preview pull requests and run the experiment")
   .option("--json", "print the file names as JSON")
-  .action(async (system: string, options: NewOptions) => {
+  .action(async (system: string, options: NewOptions, { args }: Command) => {
     const { console } = openSession(options);
-    if (!exampleNames.includes(system)) {
+    const existing = options.workflow === true ? [system, `${system}.yaml`].find(isExperimentFile) : undefined;
+    if (existing === undefined && !exampleNames.includes(system)) {
       const fix = `Write one of ${exampleNames.join(", ")}.`;
       throw refusal("system", `there is no system or example ${JSON.stringify(system)}.`, fix);
     }
     const project = packageFolder(process.cwd());
-    const experiment = `${system}.yaml`;
-    const included = [...example(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
-    const files = new Map([[resolve(experiment), firstExperiment(experiment)]]);
-    for (const file of included) {
-      // Variants of an example share these files.
-      if (!existsSync(file) || readFileSync(file, "utf8") !== example(file)) files.set(resolve(file), example(file));
-    }
-    if (options.workflow === true) {
-      const folder = join(project, ".github/workflows");
-      files.set(join(folder, "preview.yml"), await readFile(join(sourceRoot, "ci/workflow.yml"), "utf8"));
-      files.set(join(folder, "orrery.yml"), await runWorkflow(relative(project, resolve(experiment))));
-    }
+    const experiment = existing ?? `${system}.yaml`;
+    const included = existing === undefined ? includedBy(experiment) : [];
+    const files = existing === undefined ? exampleFiles(experiment, included) : new Map<string, string>();
+    // A workflow that ran only the default example would pass without testing the user's own network.
+    const tested = [...new Set([...(args.length === 0 ? readdirSync(".").filter(isExperimentFile) : []), experiment])];
+    if (options.workflow === true)
+      for (const [file, text] of await workflowFiles(project, tested)) files.set(file, text);
     refuseToReplace([...files.keys()]);
     const manifest = join(project, "package.json");
     const isNew = !existsSync(manifest);
@@ -62,10 +63,31 @@ export const command = new Command()
     }
     const written = [...files.keys()].map((file) => relative(process.cwd(), file));
     if (await ignoreMade(join(project, ".gitignore"))) written.push(".gitignore");
+    if (options.workflow === true) {
+      console.info(`orrery.yml runs ${tested.join(", ")}`);
+      for (const problem of await runnerProblems(project)) console.warn(problem);
+    }
     const packages = packagesImportedBy(included);
     const install = isNew || packages.length > 0 ? `${["npm install", ...packages].join(" ")} && ` : "";
     console.result(`written: ${written.join(", ")}\nrun it: ${install}npx orrery run ${experiment}`, written);
   });
+
+const isExperimentFile = (file: string): boolean =>
+  /\.ya?ml$/.test(file) &&
+  statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
+  /^\W*schema\W+orrery\//m.test(readFileSync(file, "utf8"));
+
+const includedBy = (experiment: string): string[] =>
+  [...example(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
+
+/** Returns the files of an example by path. Variants of an example share included files, so identical ones are left out. */
+function exampleFiles(experiment: string, included: readonly string[]): Map<string, string> {
+  const missing = included.filter((file) => !existsSync(file) || readFileSync(file, "utf8") !== example(file));
+  return new Map([
+    [resolve(experiment), firstExperiment(experiment)],
+    ...missing.map((file) => [resolve(file), example(file)] as const),
+  ]);
+}
 
 /** @throws InputError when one of the files is there */
 function refuseToReplace(files: readonly string[]): void {
@@ -81,13 +103,6 @@ function firstExperiment(file: string): string {
   const schema = relative(process.cwd(), join(sourceRoot, "schema/experiment.schema.json"));
   const text = example(file).replace(/^# yaml-language-server:.*\n/, "");
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
-}
-
-/** Returns the workflow that runs an experiment for pull requests and every night. */
-async function runWorkflow(experiment: string): Promise<string> {
-  const template = await readFile(join(sourceRoot, "ci/run-workflow.yml"), "utf8");
-  const pattern = experiment.replaceAll(/\s/g, "?"); // the action splits its input at white space
-  return template.replaceAll("EXPERIMENT", () => JSON.stringify(pattern));
 }
 
 /** The npm packages that files of the examples import, in the versions that Orrery itself depends on. */

@@ -49,6 +49,20 @@ test("--workflow adds the preview, and jobs that run the experiment with the pac
   expect(orreryPackage.files).toEqual(expect.arrayContaining(["action.yml", "ci/*.yml"]));
 });
 
+test.each([
+  [["litecoin"], "litecoin.yaml"],
+  [["litecoin.yaml"], "litecoin.yaml"],
+  [[], "litecoin.yaml kv.yaml"],
+])("--workflow with the arguments %j runs an experiment that already exists", async (args, files) => {
+  await orreryNew("litecoin");
+  await writeFile(join(cwd, "compose.yaml"), "services: {}");
+  const { code, stderr } = await orreryNew(...args, "--workflow");
+  expect(code, stderr).toBe(0);
+  const { jobs } = parse(await readFile(join(cwd, ".github/workflows/orrery.yml"), "utf8"));
+  expect(jobs.nightly.steps.at(-1).with.files).toBe(files);
+  expect(stderr).toMatch(/a source that a runner can reach.*need package-lock\.json/s);
+});
+
 test("a CometBFT network takes at most 50 lines of YAML, 15 lines of script and no connector", async () => {
   const { stdout, stderr } = await orreryNew("cometbft");
   expect(JSON.parse(stdout), stderr).toEqual(["cometbft.yaml", "setup/cometbft.sh", "package.json", ".gitignore"]);
