@@ -6,7 +6,7 @@ import { parseExactJson } from "./exact-numbers.ts";
 import { yamlText } from "./fix-text.ts";
 import { Sample } from "./fixes.ts";
 import { plainText } from "./plain-text.ts";
-import { suggestionFor } from "./suggestion.ts";
+import { closestName, suggestionText } from "./suggestion.ts";
 
 /** Values that an expression or a text may use, by name; numbers are whole ones. */
 export type Variables = Readonly<Record<string, unknown>>;
@@ -87,7 +87,10 @@ export class Language {
     const { valid, type: found, error } = expression.check();
     if (!valid) {
       const [, unknown] = /^Unknown variable: (\w+)/.exec(firstLine(error)) ?? [];
-      const suggestion = unknown === undefined ? "" : suggestionFor(unknown, this.names);
+      const isNumberInText = /no such overload: string [-+*/%] int/.test(firstLine(error));
+      const suggestion = isNumberInText
+        ? " (convert the string with int(), or the number with string())"
+        : suggestionText(unknown && closestName(unknown, this.names));
       throw new Error(`${firstLine(error)}${suggestion} (available here: ${this.names.join(", ")})`);
     }
     if (![...types, "dyn"].includes(String(found).replace(/<.*/, "")))

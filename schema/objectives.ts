@@ -4,7 +4,7 @@ import { logMetric, logPattern } from "./log-lines.ts";
 import type { MetricKind } from "./metric-names.ts";
 import { inStage, type MeasuredSystem, metricForms, metricNames, parseMetric, runMetricsOf } from "./metrics.ts";
 import { promqlSchema } from "./promql.ts";
-import { suggestionFor } from "./suggestion.ts";
+import { closestName, suggestionText } from "./suggestion.ts";
 import { parseDuration, parseRate } from "./units.ts";
 
 const writtenBound = z.union([z.string(), z.number()]);
@@ -96,9 +96,9 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
       const known = promql !== undefined ? "value" : log !== undefined ? "count" : parseMetric(metric, system)?.kind;
       const kind = known ?? (recorded ? kindOfBound(min ?? max) : undefined);
       if (kind === undefined) {
-        const suggestion = suggestionFor(judged, metricNames(system));
-        const message = `no metric "${metric}"${suggestion}, only ${metricForms(system).join(", ")}`;
-        return refuse({ path: ["metric"], message });
+        const value = closestName(judged, metricNames(system));
+        const message = `no metric "${metric}"${suggestionText(value)}, only ${metricForms(system).join(", ")}`;
+        return refuse({ path: ["metric"], message, ...(value !== undefined && { params: { value } }) });
       }
       if (min === undefined && max === undefined) {
         const side = kind === "ratio" || kind === "rate" ? "min" : "max";

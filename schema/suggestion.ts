@@ -1,11 +1,15 @@
-/** Returns ` (did you mean "x"?)` with the known name that is closest to a misspelled one, or an empty string if none is close. */
-export function suggestionFor(written: string, names: Iterable<string>): string {
+/** Returns the part of a message that suggests a name, or an empty string if there is none. */
+export const suggestionText = (name: string | undefined): string =>
+  name === undefined ? "" : ` (did you mean "${name}"?)`;
+
+/** Returns the known name that is closest to a misspelled one, or undefined if none is close. */
+export function closestName(written: string, names: Iterable<string>): string | undefined {
   const mostEdits = Math.min(3, Math.ceil(written.length / 4));
   const [closest] = [...names]
     .filter((name) => Math.abs(name.length - written.length) <= mostEdits)
     .map((name) => ({ name, edits: editDistance(written.toLowerCase(), name.toLowerCase()) }))
     .sort((one, other) => one.edits - other.edits);
-  return closest !== undefined && closest.edits <= mostEdits ? ` (did you mean "${closest.name}"?)` : "";
+  return closest !== undefined && closest.edits <= mostEdits ? closest.name : undefined;
 }
 
 /** Counts the insertions, deletions, substitutions and swaps of adjacent characters that turn one text into another. */

@@ -40,12 +40,12 @@ export function fillPodTexts(
 ): PodTexts {
   const env: Record<string, PodTexts["env"][string]> = {};
   const ownEnv = new Map<string, readonly string[]>();
-  let firstOwn: { readonly path: string; readonly text: string } | undefined;
+  const ownTexts: { readonly path: string; readonly text: string; readonly length: number }[] = [];
   const fill = (text: string, field: string): Filled => {
     const path = `${owner}.${field}`;
     const filled = evaluate(text, path, pods, lists);
     if (typeof filled !== "string") {
-      firstOwn ??= { path, text };
+      ownTexts.push({ path, text, length: filled.join("").length });
       return filled;
     }
     return referencesOf(filled).some((name) => ownEnv.has(name)) ? pods.map(() => filled) : filled;
@@ -57,9 +57,10 @@ export function fillPodTexts(
   }
   const command = section.command?.map((text, index) => fill(text, `command[${index}]`));
   const args = section.args?.map((text, index) => fill(text, `args[${index}]`));
-  if (firstOwn === undefined) return { command: command?.map(String), args: args?.map(String), env };
+  const [longest] = ownTexts.sort((one, other) => other.length - one.length);
+  if (longest === undefined) return { command: command?.map(String), args: args?.map(String), env };
 
-  const { path, text } = firstOwn;
+  const { path, text } = longest;
   if (command === undefined) {
     const rule =
       "its value differs between pods, so a shell must start the program, and the image's entrypoint is not known.";

@@ -212,7 +212,10 @@ describe("texts that are computed from the pod's own values", () => {
   test.each([
     [{ args: [others] }, /network\.args\[0\] = .*Set network\.command to the image's entrypoint/],
     [{ command: ["{members[int(ordinal) + 1].host}"] }, /network\.command\[0\] = .*cannot be evaluated for member-2/],
-    [{ command: ["node", others], replicas: 200 }, /values for all 200 pods take 128 KiB or more/],
+    [
+      { command: ["{int(ordinal)}", others], replicas: 200 },
+      /command\[1\] = .*values for all 200 pods take 128 KiB or more/,
+    ],
   ])("%j is refused", (fields, message) => {
     expect(() => givenBy(read(stringify(fields, { lineWidth: 0 })))).toThrow(message);
   });
@@ -221,6 +224,7 @@ describe("texts that are computed from the pod's own values", () => {
 test.each([
   ["{ordinl}", 'Unknown variable: ordinl (did you mean "ordinal"?)'],
   ["{memebrs[0].host}", 'Unknown variable: memebrs (did you mean "members"?)'],
+  ["{ordinal + 1}", "(convert the string with int(),"],
   ["{balance}", "Unknown variable: balance (available here"],
 ])("the misspelled placeholder %s gets a suggestion if a name is close", (text, message) => {
   expect(argument(text).said).toContain(message);
