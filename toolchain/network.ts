@@ -2,6 +2,7 @@ import { EnvHttpProxyAgent, fetch, type Response } from "undici";
 
 const connectTimeoutMs = 5000;
 const verdicts = new Map<string, Promise<string | undefined>>();
+let probeHost = probe;
 let agent: EnvHttpProxyAgent | undefined;
 
 /** A host did not answer, or the answer was not the file. */
@@ -27,7 +28,7 @@ export async function unreachable(origin: string): Promise<string | undefined> {
   if (reason !== undefined) return reason;
   let verdict = verdicts.get(origin);
   if (verdict === undefined) {
-    verdict = probe(origin);
+    verdict = probeHost(origin);
     verdicts.set(origin, verdict);
   }
   return await verdict;
@@ -39,9 +40,14 @@ export function offline(): string | undefined {
   return ["", "0", "false", "no"].includes(value) ? undefined : `ORRERY_OFFLINE=${value} is set`;
 }
 
-/** Forgets what {@link unreachable} found out; for tests. */
-export function forgetReachability(): void {
+/**
+ * Forgets what {@link unreachable} found out; for tests.
+ *
+ * @param stub Replaces the request to each host until the next call
+ */
+export function forgetReachability(stub = probe): void {
   verdicts.clear();
+  probeHost = stub;
 }
 
 /**

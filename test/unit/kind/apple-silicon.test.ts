@@ -17,21 +17,21 @@ import { loadExperiment } from "../../../schema/load.ts";
 import { findImages, planImages } from "../../../targets/images.ts";
 import { imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
 import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
+import { forgetReachability } from "../../../toolchain/network.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
 import { examples } from "../../support/examples.ts";
 import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
 import { stubDocker } from "../../support/stub-docker.ts";
 
-vi.mock("../../../toolchain/network.ts", async (original) => ({
-  ...(await original<object>()),
-  unreachable: async () => undefined, // every registry answers
-}));
-
 beforeEach(() => {
+  forgetReachability(async () => undefined); // every registry answers
   vi.spyOn(process, "platform", "get").mockReturnValue("darwin");
   vi.spyOn(process, "arch", "get").mockReturnValue("arm64");
 });
-afterEach(() => void vi.restoreAllMocks());
+afterEach(() => {
+  vi.restoreAllMocks();
+  forgetReachability();
+});
 
 const settings = { images: {}, options: {} };
 const node = {
