@@ -115,14 +115,14 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
       ["up"],
       { system: "quorum" },
       "transfer",
-      /network\.system: .* made with kv .* used with quorum/,
+      /network\.system: .* created with kv .* used with quorum/,
     ],
     [
       "ceramic instead",
       ["up"],
       { system: "ceramic" },
       "create",
-      /network\.system: .* made with kv .* used with ceramic/,
+      /network\.system: .* created with kv .* used with ceramic/,
     ],
   ])("%s: refused, and nothing changes", async (_, commands, network, operation, reason) => {
     const before = await pods();
