@@ -66,7 +66,7 @@ export async function freeCapacityOf(
       refusals(config),
     ]),
   );
-  const open = nodes.items.filter((node) => closedBecause(node, tolerations) === undefined);
+  const open = usableNodes(nodes.items, tolerations);
   const names = new Set(open.map(({ metadata }) => metadata?.name));
   const others = pods.items.filter(
     ({ metadata, spec }) => !own.includes(metadata?.namespace ?? "") && names.has(spec?.nodeName),
@@ -151,6 +151,11 @@ async function refusals(config: KubeConfig): Promise<string[]> {
   return asked
     .filter((_, index) => answers[index]?.status?.allowed !== true)
     .map(({ resource }) => `create ${resource}`);
+}
+
+/** Returns the nodes that accept pods with these tolerations. */
+export function usableNodes(nodes: readonly V1Node[], tolerations: readonly Toleration[]): V1Node[] {
+  return nodes.filter((node) => closedBecause(node, tolerations) === undefined);
 }
 
 /** Reason why a node takes no pods with these tolerations; undefined when it takes them. */

@@ -4,7 +4,7 @@ import type { Experiment } from "../../schema/experiment.ts";
 import { tolerationsOf } from "../../schema/placement.ts";
 import type { Check } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { closedBecause } from "./free-capacity.ts";
+import { usableNodes } from "./free-capacity.ts";
 
 export const architectureCheck = "image architecture";
 
@@ -24,7 +24,7 @@ export async function imageArchitectureChecks(
   { nodes, isLocal }: Cluster,
   home: OrreryHome = OrreryHome.fromEnvironment(),
 ): Promise<Check[]> {
-  const usable = nodes.filter((node) => closedBecause(node, tolerationsOf(experiment)) === undefined);
+  const usable = usableNodes(nodes, tolerationsOf(experiment));
   const systems = usable.flatMap(({ status }) => status?.nodeInfo ?? []);
   const found = [...new Set(systems.map(({ architecture }) => architecture))];
   if (found.length === 0) return [];

@@ -6,7 +6,7 @@ import { type FaultKind, kindNeeds } from "../../schema/faults.ts";
 import { placesOf, readsZoneLabels, tolerationsOf } from "../../schema/placement.ts";
 import { partsOf, zoneLabel } from "../../schema/places.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
-import { closedBecause } from "./free-capacity.ts";
+import { usableNodes } from "./free-capacity.ts";
 
 /** The first minor version of Kubernetes that enables a feature by default. */
 const oldestMinors = { "pod-exec": 30, "pod-resize": 33 } as const satisfies Partial<Record<FaultNeed, number>>;
@@ -19,7 +19,7 @@ export interface NodeFacts {
 
 /** Checks that the cluster's version and nodes support the experiment's faults. Checks that do not apply are left out. */
 export function nodeChecks(experiment: Experiment, { version, nodes }: NodeFacts): Check[] {
-  const open = nodes.filter((node) => closedBecause(node, tolerationsOf(experiment)) === undefined);
+  const open = usableNodes(nodes, tolerationsOf(experiment));
   const kinds = [...new Set([...experiment.faults.map(({ kind }) => kind), ...(experiment.prepareFor ?? [])])];
   return [...faultChecks(kinds, { version, nodes: open }), ...placeChecks(experiment, nodes)];
 }

@@ -7,7 +7,7 @@ import { linkFaults } from "../../../schema/link-faults.ts";
 import { tolerationsOf } from "../../../schema/placement.ts";
 import { findImages } from "../../../targets/images.ts";
 import { answered, coreApi, kubeConfigOf, serverVersion } from "../../../targets/kube-client.ts";
-import { closedBecause } from "../../../targets/preflight/free-capacity.ts";
+import { usableNodes } from "../../../targets/preflight/free-capacity.ts";
 import { faultChecks, type NodeFacts } from "../../../targets/preflight/node-checks.ts";
 import { folderVolumesCheck, powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { targetProgram, targetTraits } from "../../../targets/registry.ts";
@@ -21,7 +21,7 @@ async function openNodes(connection: TargetConnection, experiment: Experiment | 
   const config = kubeConfigOf(connection);
   const { items } = await answered(config, () => coreApi(config).listNode());
   const tolerations = experiment === undefined ? [] : tolerationsOf(experiment);
-  const nodes = items.filter((node) => closedBecause(node, tolerations) === undefined);
+  const nodes = usableNodes(items, tolerations);
   return { version: await serverVersion(config), nodes };
 }
 
