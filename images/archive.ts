@@ -1,5 +1,5 @@
+import type { Architecture } from "../toolchain/architecture.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
-import type { Architecture } from "./architecture.ts";
 
 /** An image in a file, ready to be put into a cluster. */
 export interface ImageArchive {

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
+import { hostArchitecture } from "../toolchain/architecture.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
-import { hostArchitecture } from "./architecture.ts";
 import { runsOn } from "./image-architectures.ts";
 import { compilerImages, type ImageName, recipeOf } from "./table.ts";
 

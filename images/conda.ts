@@ -1,8 +1,8 @@
 import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
+import { hostArchitecture } from "../toolchain/architecture.ts";
 import { run } from "../toolchain/exec.ts";
-import { hostArchitecture } from "./architecture.ts";
 import type { ImageWork } from "./archive.ts";
 
 /** The folder of an image that has the packages. Its `bin` is on the PATH. */

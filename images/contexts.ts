@@ -2,7 +2,7 @@ import { cp, mkdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
 import { z } from "zod";
 import { EnvironmentError, messageOf, refusal } from "../schema/errors.ts";
-import { hostArchitecture } from "./architecture.ts";
+import { hostArchitecture } from "../toolchain/architecture.ts";
 import type { ImageWork } from "./archive.ts";
 import { contentTag } from "./archives.ts";
 import { buildFileOf } from "./build-file.ts";

@@ -1,8 +1,8 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import type { Architecture } from "../toolchain/architecture.ts";
 import { ifMissing } from "../toolchain/files.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
-import type { Architecture } from "./architecture.ts";
 import { parseReference } from "./reference.ts";
 import { upstreamImage } from "./table.ts";
 

@@ -2,11 +2,11 @@ import { createHash } from "node:crypto";
 import { cp, mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { EnvironmentError } from "../schema/errors.ts";
+import { hostArchitecture, nodeArchitecture } from "../toolchain/architecture.ts";
 import { run } from "../toolchain/exec.ts";
 import { exists } from "../toolchain/files.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
-import { hostArchitecture, nodeArchitecture } from "./architecture.ts";
 import type { ImageWork } from "./archive.ts";
 
 /** An npm project of its own: a folder with package.json and package-lock.json whose packages an image runs. */

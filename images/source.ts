@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import { formerName } from "../schema/folder-image.ts";
+import { hostArchitecture } from "../toolchain/architecture.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
-import { hostArchitecture } from "./architecture.ts";
 import { runsOn } from "./image-architectures.ts";
 import { type ImageName, isImageName, upstreamImage } from "./table.ts";
 

@@ -3,10 +3,9 @@ import { join } from "node:path";
 import type { ImageArchive } from "../images/archive.ts";
 import type { ImageName } from "../images/table.ts";
 import { EnvironmentError } from "../schema/errors.ts";
-import { loadPulledImages } from "../targets/docker-nodes.ts";
+import { prepareDockerNodes } from "../targets/docker-nodes.ts";
 import { buildHere, planImages, requireImages } from "../targets/images.ts";
 import { ensureIngress } from "../targets/ingress.ts";
-import { removeKindnetLimits } from "../targets/kindnet.ts";
 import { kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
 import type { Preparing, TargetModule, TargetSettings } from "../targets/module.ts";
 import { requireMadeWith } from "../targets/options.ts";
@@ -37,7 +36,7 @@ export const kindModule: TargetModule = {
       () => undefined,
     );
   },
-  prepare: async (settings, { images: names, references = [], hasPages }, preparing) => {
+  prepare: async (settings, { images: names, references, hasPages }, preparing) => {
     const options = kindOptionsOf(settings);
     const wanted = hasPages ? [...names, "ingress"] : names;
     const { build, pull } = await planImages(settings, wanted, preparing.progress);
@@ -51,10 +50,8 @@ export const kindModule: TargetModule = {
     const connection = connectionOf(context.home, options.cluster);
     const config = kubeConfigOf(connection);
     const server = await serverVersion(config);
-    await removeKindnetLimits(config, preparing);
     const load = (image: ImageArchive) => loadIntoNodes(context, options.cluster, [image]);
-    const pulled = [...pull, ...references.map((reference) => ({ reference }))];
-    await loadPulledImages({ config, home: context.home, load }, pulled, preparing);
+    await prepareDockerNodes({ config, home: context.home, load }, { pull, references }, preparing);
     const built = await bringImages(context, options.cluster, build);
     if (hasPages) {
       const images = await requireImages(kindModule, settings, ["ingress"], context.home);

@@ -2,9 +2,8 @@ import { AppsV1Api, type KubeConfig } from "@kubernetes/client-node";
 import type { TargetConnection } from "../components/cluster-target.ts";
 import type { ImageArchive } from "../images/archive.ts";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
-import { loadPulledImages } from "../targets/docker-nodes.ts";
+import { prepareDockerNodes } from "../targets/docker-nodes.ts";
 import { buildHere, planImages } from "../targets/images.ts";
-import { removeKindnetLimits } from "../targets/kindnet.ts";
 import { answered, kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
 import { defaultKubeconfig } from "../targets/kubeconfig.ts";
 import type { Preparing, TargetModule, TargetSettings } from "../targets/module.ts";
@@ -43,11 +42,10 @@ export const minikubeModule: TargetModule = {
     const connection = connectionOf(options.profile);
     const config = kubeConfigOf(connection);
     await serverVersion(config);
-    await removeKindnetLimits(config, preparing);
     const { build, pull } = await planImages(settings, deployment.images, preparing.progress);
     const load = (image: ImageArchive) => loadImages(options.profile, [image], preparing);
-    const pulled = [...pull, ...(deployment.references ?? []).map((reference) => ({ reference }))];
-    await loadPulledImages({ config, home: OrreryHome.fromEnvironment(), load }, pulled, preparing);
+    const cluster = { config, home: OrreryHome.fromEnvironment(), load };
+    await prepareDockerNodes(cluster, { pull, references: deployment.references }, preparing);
     const { images } = await buildHere(build, preparing);
     await loadImages(options.profile, images, preparing);
     return {

@@ -1,4 +1,4 @@
-/** Brings images from registries, and images that only Docker has, to nodes that are Docker containers with containerd. */
+/** Prepares nodes that are Docker containers with containerd, as in kind and minikube. */
 import { createHash } from "node:crypto";
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -9,6 +9,7 @@ import { EnvironmentError } from "../schema/errors.ts";
 import { docker, ensureImage, hasImage, lastLine } from "../toolchain/docker-engine.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { buildHere, type PulledImage } from "./images.ts";
+import { removeKindnetLimits } from "./kindnet.ts";
 import { answered, coreApi } from "./kube-client.ts";
 import type { Preparing } from "./module.ts";
 
@@ -25,11 +26,21 @@ interface Transfer extends DockerCluster, Preparing {
   readonly nodes: ReadonlyMap<string, readonly string[]>;
 }
 
+/** Prepares the network plugin, and loads Orrery's published images and the experiment's own image references into the nodes. */
+export async function prepareDockerNodes(
+  cluster: DockerCluster,
+  { pull, references = [] }: { pull: readonly PulledImage[]; references?: readonly string[] | undefined },
+  preparing: Preparing,
+): Promise<void> {
+  await removeKindnetLimits(cluster.config, preparing);
+  await loadPulledImages(cluster, [...pull, ...references.map((reference) => ({ reference }))], preparing);
+}
+
 /**
  * Pulls images with Docker's logins and mirrors, unless Docker has them, and loads them into the nodes. If Docker cannot provide
  * an image, its substitute is built. The nodes pull an image without a substitute themselves, as they may have their own mirror.
  */
-export async function loadPulledImages(
+async function loadPulledImages(
   cluster: DockerCluster,
   images: readonly PulledImage[],
   preparing: Preparing,

@@ -1,4 +1,3 @@
-import { hostArchitecture } from "../images/architecture.ts";
 import { type BuiltImage, builtBefore, imageReferences, imagesToBuild } from "../images/archives.ts";
 import { buildImages, requireCompilers, toolsIn } from "../images/build.ts";
 import { buildWithDocker, pullCompilers } from "../images/docker.ts";
@@ -9,6 +8,7 @@ import { type ImageName, isImageName } from "../images/table.ts";
 import { assemblyOf } from "../schema/assembled-image.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { hasApt } from "../toolchain/apt.ts";
+import { hostArchitecture } from "../toolchain/architecture.ts";
 import { dockerEngine } from "../toolchain/docker-engine.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { unreachable } from "../toolchain/network.ts";

@@ -5,6 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
 import { downloadPackages, hasApt, type PackageContext, unpackArchives } from "./apt.ts";
+import { hostArchitecture } from "./architecture.ts";
 import { freshFolder, lookUp, type Manifest, seal } from "./cache.ts";
 import { exec, run } from "./exec.ts";
 import { type OrreryHome, requireDiskSpace } from "./home.ts";
@@ -103,7 +104,7 @@ export function unpackedName(names: readonly string[], complete = false): string
  * the links /lib, /lib64 and /bin that programs are started by.
  */
 async function isMergedSystem(): Promise<boolean> {
-  const library = `libc6:${process.arch === "arm64" ? "arm64" : "amd64"}`; // there may be that of another one as well
+  const library = `libc6:${hostArchitecture()}`; // The C library of another architecture may also be installed.
   return /^\/usr\/lib\/.*\/libc\.so\.6$/m.test(await run("dpkg-query", ["--listfiles", library]));
 }
 

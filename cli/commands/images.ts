@@ -1,7 +1,6 @@
 import { mkdir, stat, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { Command, Option } from "commander";
-import { type Architecture, hostArchitecture } from "../../images/architecture.ts";
 import { imageReferences } from "../../images/archives.ts";
 import { buildImages, toolsIn } from "../../images/build.ts";
 import { writeContexts } from "../../images/contexts.ts";
@@ -16,6 +15,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { versionsOf } from "../../schema/upgrades.ts";
 import { buildHere, buildsItself } from "../../targets/images.ts";
+import { type Architecture, hostArchitecture } from "../../toolchain/architecture.ts";
 import { dockerEngine } from "../../toolchain/docker-engine.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools } from "../../toolchain/toolchain.ts";

@@ -58,12 +58,12 @@ export function waitingContainer({ spec, status }: V1Pod): V1Container | undefin
   return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].find(({ name }) => name === waiting?.name);
 }
 
-/** Tells how a container gets an image that the cluster can pull. */
+/** Returns the advice for a container whose image the cluster cannot pull. */
 export function imageRemedy(container: string): string {
-  const name = container === podShell.container ? "shell" : "<name>";
+  const source = container === podShell.container ? "shell" : "<experiment file>";
   return (
-    `Push it to a registry that the cluster can reach with \`npx orrery images push <registry> ${name}\`, and pass ` +
-    `the printed reference: --image ${name}=<reference>`
+    `Push it to a registry that the cluster can reach with \`npx orrery images push <registry> ${source}\`, and pass ` +
+    "the printed value to --image"
   );
 }
 

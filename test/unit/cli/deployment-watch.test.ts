@@ -64,7 +64,7 @@ test("a cluster that cannot pull the shell of members' pods is told how to name 
   const waiting = { reason: "ImagePullBackOff", message: 'Back-off pulling image "docker.io/library/busybox:1.37.0"' };
   pods = [pod("kv-2", { containerStatuses: [{ ...container({ waiting }), name: "shell" }] })];
   expect((await tenSeconds()).filter((text) => text.startsWith("warning"))).toEqual([
-    expect.stringMatching(/kv-2 cannot start: ImagePullBackOff: .*busybox.* --image shell=<reference>$/),
+    expect.stringMatching(/kv-2 cannot start: ImagePullBackOff: .*busybox.* <registry> shell`, and pass .* --image$/),
   ]);
 });
 

@@ -50,7 +50,7 @@ test.each([
 test("on kind and minikube, the remedy is to give the image to Docker", () => {
   const textOn = (target: string) => refusedImageText(...waiting(), new Set([image]), target);
   for (const target of ["kind", "minikube"]) expect(textOn(target)).toContain("`docker build`");
-  expect(textOn("context")).toContain("orrery images push");
+  expect(textOn("context")).toContain("orrery images push <registry> <experiment file>");
 });
 
 test.each<[string, Parameters<typeof waiting>[0], string]>([

@@ -2,7 +2,6 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { V1Node } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { hostArchitecture } from "../../../images/architecture.ts";
 import { contentTag } from "../../../images/archives.ts";
 import { writeContexts } from "../../../images/contexts.ts";
 import { runsOn } from "../../../images/image-architectures.ts";
@@ -11,6 +10,7 @@ import { assembledImage } from "../../../schema/assembled-image.ts";
 import { folderImage } from "../../../schema/folder-image.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
+import { hostArchitecture } from "../../../toolchain/architecture.ts";
 import { orrery } from "../../support/cli.ts";
 import { stubDocker } from "../../support/stub-docker.ts";
 
