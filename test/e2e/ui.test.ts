@@ -42,7 +42,7 @@ async function watchedRun(running: Browser): Promise<RunOutcome> {
     const args = [resolve("cli/orrery.js"), "run", file, "--results", results, "--ui", "--json"];
     const command = execute(process.execPath, args, {
       env,
-      onStderr: (text) => /watched at (\S+)/.exec(text)?.slice(1).forEach(address.resolve),
+      onStderr: (text) => /watch the run at (\S+)/.exec(text)?.slice(1).forEach(address.resolve),
     });
     command.then(() => address.reject(new Error("the command printed no address")), address.reject);
     expect((await fetch(await address.promise)).status).toBe(200);
