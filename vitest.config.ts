@@ -6,7 +6,7 @@ import { suiteNames, suiteOf } from "./test/suites.ts";
 /** One project per suite. Unit tests use every processor; other suites run one file at a time. */
 export default defineConfig({
   test: {
-    reporters: ["default", "./test/support/count-reporter.ts"],
+    reporters: ["default", "./test/support/runner/count-reporter.ts"],
     projects: suiteNames.map((name, order) => {
       const { include, setup = [], concurrency = 1 } = suiteOf(name);
       const isUnit = name === "unit";

@@ -1,15 +1,15 @@
 import type { BuiltInChecker, BuiltInJudgement, BuiltInViolationKind, Violation } from "../checkers/checker.ts";
 import type { Experiment } from "../schema/experiment.ts";
-import type { LogLine } from "../schema/log-lines.ts";
-import type { Objective } from "../schema/objectives.ts";
-import type { MetricsFile } from "../schema/observed.ts";
-import type { ConductorResult } from "../schema/results.ts";
-import type { RunSpec } from "../schema/run.ts";
-import type { PropertyResult } from "../schema/summary.ts";
-import type { FaultEffect } from "./metrics/effects.ts";
+import type { LogLine } from "../schema/logs/member-logs.ts";
+import type { Objective } from "../schema/objectives/objectives.ts";
+import type { ConductorResult } from "../schema/results/run-files.ts";
+import type { PropertyResult } from "../schema/results/summary.ts";
+import type { MetricsFile } from "../schema/results/telemetry-files.ts";
+import type { RunSpec } from "../schema/run/spec.ts";
 import type { RunFailover } from "./metrics/failover.ts";
+import type { FaultEffect } from "./metrics/fault-effects.ts";
 import type { Halt } from "./metrics/halt.ts";
-import type { OperationTotals } from "./metrics/merge.ts";
+import type { OperationTotals } from "./metrics/merge-workers.ts";
 import type { MatchingLines } from "./results/log-lines.ts";
 import type { WorkerData } from "./results/read.ts";
 

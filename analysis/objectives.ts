@@ -1,13 +1,13 @@
-import { quantiles } from "../schema/judged-operations.ts";
-import type { PercentileName } from "../schema/metric-names.ts";
-import { parseMetric } from "../schema/metrics.ts";
-import type { Objective } from "../schema/objectives.ts";
-import type { ObjectiveResult } from "../schema/summary.ts";
+import type { PercentileName } from "../schema/objectives/metric-names.ts";
+import { parseMetric } from "../schema/objectives/metrics.ts";
+import type { Objective } from "../schema/objectives/objectives.ts";
+import { quantiles } from "../schema/objectives/sample-requirements.ts";
+import type { ObjectiveResult } from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import type { WholeRun } from "./measured-run.ts";
-import { worstValue } from "./metrics/expressions.ts";
-import { ownValue } from "./metrics/own.ts";
+import { worstValue } from "./metrics/promql.ts";
 import { type Metrics, whyEmpty, whyNoRunValue } from "./metrics/run-metrics.ts";
+import { ownValue } from "./metrics/system-metrics.ts";
 import { formatMetric, formatRatio } from "./report/format.ts";
 
 /** Judges each objective; one without a value is not met, and says why. `run` is null when results are damaged. */

@@ -1,8 +1,8 @@
 import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
-import { servedOperations } from "../schema/judged-operations.ts";
-import type { Objective } from "../schema/objectives.ts";
-import { podChanges } from "../schema/pod-changes.ts";
+import type { Objective } from "../schema/objectives/objectives.ts";
+import { servedOperations } from "../schema/objectives/sample-requirements.ts";
+import { podChanges } from "../schema/results/pod-changes.ts";
 import {
   type ObjectiveResult,
   type PropertyResult,
@@ -11,29 +11,29 @@ import {
   summarySchema,
   summaryVersion,
   type Verdict,
-} from "../schema/summary.ts";
+} from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import { hasViolation, resultOf, runCheckers, withViolations } from "./checkers.ts";
+import { hasViolation, resultOf, runCheckers, withViolations } from "./checkers/run-checkers.ts";
 import { clockDriftMs } from "./checks/clock.ts";
 import { judgeValidity } from "./checks/validity.ts";
-import { agree, readSummary, stands } from "./earlier-summary.ts";
 import type { WholeRun } from "./measured-run.ts";
-import { cutsOf } from "./metrics/cut-off.ts";
-import { faultEffects } from "./metrics/effects.ts";
 import { collectWrites, failovers, unknownFailover } from "./metrics/failover.ts";
+import { faultEffects } from "./metrics/fault-effects.ts";
 import { longestHalt } from "./metrics/halt.ts";
 import { percentilesMs } from "./metrics/histogram.ts";
 import { linksSummary } from "./metrics/link-outcomes.ts";
-import { operationTotals } from "./metrics/merge.ts";
+import { operationTotals } from "./metrics/merge-workers.ts";
 import { noiseFloors } from "./metrics/noise.ts";
-import { referenceOf } from "./metrics/own.ts";
+import { cutsOf } from "./metrics/partitioned-writes.ts";
 import { imagesDuring, unwantedRestarts } from "./metrics/pod-changes.ts";
 import { dueFrom } from "./metrics/rows.ts";
 import { boundedMetrics, type Metrics, metricsOf } from "./metrics/run-metrics.ts";
 import { failingOperations, failingResults } from "./metrics/success.ts";
+import { referenceOf } from "./metrics/system-metrics.ts";
 import { judgeObjectives } from "./objectives.ts";
 import { formatMs } from "./report/format.ts";
 import { type RunData, readRun, type WorkerData } from "./results/read.ts";
+import { agree, readSummary, stands } from "./stored-summary.ts";
 import { writeAtomically } from "./write-atomically.ts";
 
 /** A run folder as read, and the numbers made of it. */

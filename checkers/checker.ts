@@ -1,11 +1,11 @@
 import type { MeasuredRun } from "../analysis/measured-run.ts";
-import type { Html } from "../analysis/report/html.ts";
+import type { Html } from "../analysis/report/html/markup.ts";
+import type { Finding } from "../schema/advice/fixes.ts";
 import type { Experiment } from "../schema/experiment.ts";
-import type { Finding } from "../schema/fixes.ts";
-import type { MeasuredSystem, Metric, MetricDefinition } from "../schema/metrics.ts";
-import type { WorkerResult } from "../schema/results.ts";
-import type { FaultEvidence, Progress, RunSpec } from "../schema/run.ts";
-import type { Span, Summary, TextTable } from "../schema/summary.ts";
+import type { MeasuredSystem, Metric, MetricDefinition } from "../schema/objectives/metrics.ts";
+import type { WorkerResult } from "../schema/results/run-files.ts";
+import type { Span, Summary, TextTable } from "../schema/results/summary.ts";
+import type { FaultEvidence, Progress, RunSpec } from "../schema/run/spec.ts";
 import type { AnySystem } from "../schema/systems/index.ts";
 import type { ResultTable } from "../schema/systems/system.ts";
 import type { Clock } from "../workloads/core/clock.ts";

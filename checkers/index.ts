@@ -1,4 +1,4 @@
-import type { MeasuredSystem } from "../schema/metrics.ts";
+import type { MeasuredSystem } from "../schema/objectives/metrics.ts";
 import { chain } from "./chain/checker.ts";
 import type { BuiltInChecker, BuiltInViolationKind, PropertyDefinition } from "./checker.ts";
 import { delivery } from "./delivery/checker.ts";

@@ -1,5 +1,5 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
-import type { ResourceChange } from "../schema/preview.ts";
+import type { ResourceChange } from "../schema/results/preview.ts";
 import type { RenderedResource } from "../stacks/render.ts";
 import { changeOf } from "./graph-diff.ts";
 

@@ -1,4 +1,4 @@
-import type { Footprint } from "../schema/preview.ts";
+import type { Footprint } from "../schema/results/preview.ts";
 import type { RenderedResource } from "../stacks/render.ts";
 import { needsOf, sum } from "../targets/preflight/needs.ts";
 

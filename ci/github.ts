@@ -1,7 +1,7 @@
 import { Octokit } from "@octokit/rest";
 import { z } from "zod";
 import { EnvironmentError, InputError } from "../schema/errors.ts";
-import type { Preview } from "../schema/preview.ts";
+import type { Preview } from "../schema/results/preview.ts";
 import { previewMarkdown } from "./markdown.ts";
 
 /**

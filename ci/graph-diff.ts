@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { structuredPatch } from "diff";
 import { stringify } from "yaml";
-import type { ResourceChange } from "../schema/preview.ts";
+import type { ResourceChange } from "../schema/results/preview.ts";
 import { objectName, type RenderedResource, withoutSecrets } from "../stacks/render.ts";
 import type { ReplacingFields } from "./force-new.ts";
 

@@ -4,9 +4,9 @@ import { conclusion } from "../analysis/report/conclusion.ts";
 import { plural, sentence } from "../analysis/report/format.ts";
 import { renderMarkdown } from "../analysis/report/markdown.ts";
 import { isBroken } from "../analysis/report/requirements.ts";
-import type { Baseline, RunRecord } from "../schema/comparison.ts";
 import { InputError, messageOf, RunFailure } from "../schema/errors.ts";
-import type { Summary } from "../schema/summary.ts";
+import type { Baseline, RunRecord } from "../schema/results/comparison.ts";
+import type { Summary } from "../schema/results/summary.ts";
 import { type FileResult, noResult, worstVerdict } from "./job-result.ts";
 
 export interface JudgedRun {

@@ -1,8 +1,8 @@
 import { existsSync, globSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
 import { baselineNames, isBaselineName, parseBaseline, readBaseline } from "../analysis/compare/baseline.ts";
-import type { Baseline } from "../schema/comparison.ts";
 import { InputError, refusal } from "../schema/errors.ts";
+import type { Baseline } from "../schema/results/comparison.ts";
 import { filesAt, git } from "./changes.ts";
 
 /**

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { type JunitSuite, junitSuites, loadSeconds, renderSuites } from "../analysis/report/junit.ts";
 import { code, inline, table } from "../analysis/report/markdown.ts";
 import { writeAtomically } from "../analysis/write-atomically.ts";
-import type { Summary } from "../schema/summary.ts";
+import type { Summary } from "../schema/results/summary.ts";
 import { type FileResult, worstVerdict } from "./job-result.ts";
 
 /** Destinations of a job's reports. */

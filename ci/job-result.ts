@@ -1,4 +1,4 @@
-import type { Summary } from "../schema/summary.ts";
+import type { Summary } from "../schema/results/summary.ts";
 
 /** The first of these verdicts that any file has is the verdict of the job. `error` means that there is no result. */
 const precedence = ["fail", "error", "invalid", "inconclusive", "pass"] as const;

@@ -1,4 +1,4 @@
-import type { DataChange, Footprint, Preview, ResourceChange, StackPreview } from "../schema/preview.ts";
+import type { DataChange, Footprint, Preview, ResourceChange, StackPreview } from "../schema/results/preview.ts";
 import { formatBytes, formatCpu } from "../schema/units.ts";
 
 /** GitHub refuses comments over 65,536 characters. */

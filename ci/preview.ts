@@ -1,5 +1,5 @@
-import type { Footprint, Preview, ResourceChange, StackPreview } from "../schema/preview.ts";
-import { previewVersion } from "../schema/preview.ts";
+import type { Footprint, Preview, ResourceChange, StackPreview } from "../schema/results/preview.ts";
+import { previewVersion } from "../schema/results/preview.ts";
 import type { ChangeSet } from "./changes.ts";
 import { footprintOf } from "./footprint.ts";
 import type { ReplacingFields } from "./force-new.ts";

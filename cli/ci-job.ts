@@ -1,16 +1,16 @@
 import { join, resolve } from "node:path";
 import { recordOf } from "../analysis/compare/runs.ts";
+import { leadOf, studyOutcome } from "../analysis/study/outcome.ts";
 import { renderStudyMarkdown } from "../analysis/study/reports.ts";
-import { leadOf, studyOutcome } from "../analysis/study/words.ts";
 import { checkExperiment, type ExperimentRunner } from "../ci/job-experiment.ts";
 import { matchFiles, readBaselines } from "../ci/job-inputs.ts";
 import { jobText, publishJob, type ReportPaths, writeJobReports } from "../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../ci/job-result.ts";
 import { exitCodes, formatProblem, messageOf, refusal } from "../schema/errors.ts";
+import { readTextFile } from "../schema/files/text-file.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import { type LoadedStudy, loadStudy } from "../schema/study/load.ts";
 import { isStudy } from "../schema/study/study.ts";
-import { readTextFile } from "../schema/text-file.ts";
 import { readExperiment } from "./read-experiment.ts";
 import { destroyAfterRuns } from "./stages/clean-up/clean-up.ts";
 import { announce } from "./stages/judge/judge.ts";

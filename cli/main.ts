@@ -4,9 +4,9 @@ import manifest from "../package.json" with { type: "json" };
 import { EnvironmentError, exitCodes, InputError, RunFailure } from "../schema/errors.ts";
 import { fileError } from "../toolchain/file-errors.ts";
 import { requestDirectly } from "../toolchain/proxy.ts";
+import { loadVerb, verbGroups, verbNames } from "./command-list.ts";
 import { Interrupted, interruptSignals } from "./terminal/interrupt.ts";
 import { surviveClosedPipes } from "./terminal/pipes.ts";
-import { loadVerb, verbGroups, verbNames } from "./verbs.ts";
 
 surviveClosedPipes();
 requestDirectly();

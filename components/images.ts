@@ -1,7 +1,7 @@
+import { versionsOf } from "../schema/actions/upgrades.ts";
 import type { Experiment } from "../schema/experiment.ts";
-import { hasCollector } from "../schema/observe.ts";
+import { hasCollector } from "../schema/observe/observe.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import { versionsOf } from "../schema/upgrades.ts";
 import { changesLinks, hitsByAgent } from "./workload/run-spec.ts";
 
 /** True for an experiment with web pages; an Ingress leads to them where the cluster has a class for it. */

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Experiment, ExperimentOf } from "../schema/experiment.ts";
-import type { PlannedUpgrade } from "../schema/run.ts";
+import type { PlannedUpgrade } from "../schema/run/spec.ts";
 import type { SystemName } from "../schema/systems/index.ts";
 import type { ClusterTarget } from "./cluster-target.ts";
 import type { StoredData } from "./kubernetes/stored-data.ts";

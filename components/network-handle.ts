@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Resizable } from "../schema/actions/membership-api.ts";
 import type { ExperimentOf } from "../schema/experiment.ts";
-import type { Resizable } from "../schema/members.ts";
-import type { Endpoint } from "../schema/run.ts";
+import type { Endpoint } from "../schema/run/spec.ts";
 import type { SystemName } from "../schema/systems/index.ts";
 import type { ClusterTarget } from "./cluster-target.ts";
 import type { Deployed } from "./kubernetes/deployed.ts";

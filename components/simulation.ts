@@ -1,11 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { dataRecordName } from "../schema/actions/upgrades.ts";
 import type { Experiment } from "../schema/experiment.ts";
-import { keepsLogs } from "../schema/log-lines.ts";
-import { declaredZones, readsZoneLabels } from "../schema/placement.ts";
-import { type Endpoint, holdName } from "../schema/run.ts";
+import { keepsLogs } from "../schema/logs/member-logs.ts";
+import { declaredZones, readsZoneLabels } from "../schema/placement/declared-zones.ts";
+import { type Endpoint, holdName } from "../schema/run/spec.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import { dataRecordName } from "../schema/upgrades.ts";
 import type { ClusterTarget } from "./cluster-target.ts";
 import { type Deployed, keptTemplates, nothingDeployed } from "./kubernetes/deployed.ts";
 import { labelsOf, ownFileSystem } from "./kubernetes/labels.ts";

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { versionText } from "../schema/actions/upgrades.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import type { SystemName } from "../schema/systems/index.ts";
-import { versionText } from "../schema/upgrades.ts";
 import { CeramicNetwork } from "./ceramic/ceramic.ts";
 import { ceramicData } from "./ceramic/ceramic-plan.ts";
 import { namedProgram } from "./ceramic/pod.ts";

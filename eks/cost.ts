@@ -1,4 +1,4 @@
-import type { Footprint } from "../schema/preview.ts";
+import type { Footprint } from "../schema/results/preview.ts";
 import { type ClusterSettings, clusterSettingsSchema, supportOf } from "./settings.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
-import { formerName } from "../schema/folder-image.ts";
+import { formerName } from "../schema/images/folder-image.ts";
 import { type Architecture, hostArchitecture, nodeArchitecture } from "../toolchain/architecture.ts";
 import { exists, ifMissing } from "../toolchain/files.ts";
 import { type OrreryHome, requireDiskSpace } from "../toolchain/home.ts";

@@ -1,10 +1,10 @@
 import { cp, lstat, mkdir, readdir, realpath, stat, symlink } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { type Assembly, goProgramName } from "../schema/assembled-image.ts";
 import { messageOf, refusal } from "../schema/errors.ts";
+import { type Assembly, goProgramName } from "../schema/images/assembled-image.ts";
 import { run } from "../toolchain/exec.ts";
 import { ifMissing } from "../toolchain/files.ts";
-import { unpackPackages } from "../toolchain/packages.ts";
+import { unpackPackages } from "../toolchain/install/packages.ts";
 import type { ImageWork } from "./archive.ts";
 import { condaPrefix } from "./conda.ts";
 import { hashFiles } from "./folder.ts";

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { EnvironmentError } from "../schema/errors.ts";
 import { type ExecOptions, run } from "../toolchain/exec.ts";
 import { ifMissing } from "../toolchain/files.ts";
-import { findProgram } from "../toolchain/find.ts";
+import { findProgram } from "../toolchain/find-program.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { rustUser } from "../toolchain/rust-user.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";

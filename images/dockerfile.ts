@@ -6,9 +6,9 @@ import { EnvironmentError } from "../schema/errors.ts";
 import { advise, type Check } from "../toolchain/doctor.ts";
 import { exec } from "../toolchain/exec.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
+import { setsLibraryPath } from "../toolchain/install/wrappers.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { locateTool } from "../toolchain/toolchain.ts";
-import { setsLibraryPath } from "../toolchain/wrappers.ts";
 import { unsignedPolicy } from "./buildah.ts";
 
 /** A Dockerfile, its build context and the tag of the resulting image. */

@@ -82,7 +82,8 @@ export async function pullImage<Result>(
   const task = `pull ${reference}`;
   progress.start(task);
   return await inStorage(home, buildah, { signal }, async (command, folder) => {
-    const [archive, archived] = [join(folder, "image.tar"), "orrery.dev/pulled:latest"];
+    const archive = join(folder, "image.tar");
+    const archived = "orrery.dev/pulled:latest";
     try {
       const id = (await command(["pull", "--quiet", `--tls-verify=${!isLocal}`, `docker://${name}`])).trim();
       await command(["push", "--quiet", id, `docker-archive:${archive}:${archived}`]);

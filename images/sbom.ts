@@ -5,7 +5,7 @@ import { PackageURL } from "packageurl-js";
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
 import { type ExecOptions, explainMissing, run } from "../toolchain/exec.ts";
-import { distribution, unpackedPackages, unpackPackages } from "../toolchain/packages.ts";
+import { distribution, unpackedPackages, unpackPackages } from "../toolchain/install/packages.ts";
 import { rustUser } from "../toolchain/rust-user.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { locateTool } from "../toolchain/toolchain.ts";

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { formerName } from "../schema/folder-image.ts";
+import { formerName } from "../schema/images/folder-image.ts";
 import { hostArchitecture } from "../toolchain/architecture.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { runsOn } from "./image-architectures.ts";

@@ -1,8 +1,8 @@
-import { type AssembledImage, assemblyOf, isAssembledImage } from "../schema/assembled-image.ts";
 import { EnvironmentError } from "../schema/errors.ts";
-import { type FolderImage, folderOf, isFolderImage } from "../schema/folder-image.ts";
-import { isPackagesImage, type PackagesImage, packagesIn } from "../schema/packages-image.ts";
-import { distribution } from "../toolchain/packages.ts";
+import { type AssembledImage, assemblyOf, isAssembledImage } from "../schema/images/assembled-image.ts";
+import { type FolderImage, folderOf, isFolderImage } from "../schema/images/folder-image.ts";
+import { isPackagesImage, type PackagesImage, packagesIn } from "../schema/images/packages-image.ts";
+import { distribution } from "../toolchain/install/packages.ts";
 import { assembledRecipe } from "./assembled.ts";
 import { buildFileIn } from "./folder.ts";
 import type { NpmProject } from "./npm-project.ts";

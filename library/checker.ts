@@ -1,7 +1,7 @@
 /** The package `orrery/checker`: the interface for checkers of your own. All exports are stable. */
 import type { Checker } from "../checkers/checker.ts";
 
-export { html, table } from "../analysis/report/html.ts";
+export { html, table } from "../analysis/report/html/markup.ts";
 export type {
   Checker,
   Doubt,

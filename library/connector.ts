@@ -1,5 +1,5 @@
 /** The package `orrery/connector`: what drivers need to talk to members of a system of one's own. All exports are a promise. */
-export type { Endpoint, RunSpec } from "../schema/run.ts";
+export type { Endpoint, RunSpec } from "../schema/run/spec.ts";
 export type {
   ConnectOptions,
   Connector,

@@ -2,10 +2,9 @@
 import { resolve } from "node:path";
 import { type CompareNamedOptions, compareNamed } from "../analysis/compare/comparison-input.ts";
 import { analyseRun } from "../analysis/summary.ts";
-import type { Comparison } from "../schema/comparison.ts";
-import type { Summary } from "../schema/summary.ts";
+import type { Comparison } from "../schema/results/comparison.ts";
+import type { Summary } from "../schema/results/summary.ts";
 
-export type { Comparison } from "../schema/comparison.ts";
 export { InputError, type Problem } from "../schema/errors.ts";
 export type { Experiment, WrittenExperiment } from "../schema/experiment.ts";
 export {
@@ -14,7 +13,8 @@ export {
   type LoadedExperiment,
   loadExperiment as readExperiment,
 } from "../schema/load.ts";
-export type { Summary } from "../schema/summary.ts";
+export type { Comparison } from "../schema/results/comparison.ts";
+export type { Summary } from "../schema/results/summary.ts";
 export type {
   CustomClient,
   CustomConnector,

@@ -1,5 +1,5 @@
 import { delimiter, join } from "node:path";
-import { isExecutable } from "../toolchain/find.ts";
+import { isExecutable } from "../toolchain/find-program.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { locateTool, type ResolveOptions, resolveTools } from "../toolchain/toolchain.ts";
 

@@ -1,21 +1,20 @@
 import { checkersOf } from "../checkers/index.ts";
-import { actionProblems, changesOfNumber } from "./actions.ts";
+import { actionProblems, changesOfNumber } from "./actions/actions.ts";
+import { requestProblems } from "./actions/request-problems.ts";
+import { type Finding, found, orLess, orMore, toProblem } from "./advice/fixes.ts";
+import { waiverProblems } from "./checkers/waivers.ts";
 import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
-import { lateStartProblems, meetingProblems } from "./fault-meetings.ts";
-import { occurrences } from "./fault-times.ts";
-import { faultTraits } from "./faults.ts";
-import { toProblem } from "./fix-text.ts";
-import { type Finding, found, orLess, orMore } from "./fixes.ts";
-import { heightProblems, timelinesOf } from "./height-problems.ts";
-import { linkProblems, memberProblems } from "./link-problems.ts";
-import { logProblems, logWarnings } from "./log-problems.ts";
-import { objectiveProblems, objectiveWarnings } from "./objective-problems.ts";
-import { placementProblems, withDeclaredZones } from "./placement.ts";
-import { traitsOf } from "./promql.ts";
-import { requestProblems } from "./request-problems.ts";
+import { heightProblems, timelinesOf } from "./faults/block-trigger-problems.ts";
+import { faultTraits } from "./faults/faults.ts";
+import { lateStartProblems, meetingProblems } from "./faults/overlaps.ts";
+import { occurrences } from "./faults/timing.ts";
+import { linkProblems, memberProblems } from "./links/problems.ts";
+import { logProblems, logWarnings } from "./logs/problems.ts";
+import { objectiveProblems, objectiveWarnings } from "./objectives/problems.ts";
+import { traitsOf } from "./observe/promql.ts";
+import { placementProblems, withDeclaredZones } from "./placement/declared-zones.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
-import { waiverProblems } from "./waivers.ts";
 
 /** Problems of a well-formed experiment that no single field shows. */
 export function crossFieldProblems(written: Experiment): Problem[] {

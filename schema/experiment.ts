@@ -1,18 +1,18 @@
 import { z } from "zod";
-import { actionSchema } from "./actions.ts";
-import { arrivalSchema } from "./arrival.ts";
-import { withDeadline } from "./fault-times.ts";
-import { faultSchema } from "./faults.ts";
-import { failoverNeeds } from "./judged-operations.ts";
-import { linkFaultKinds } from "./link-faults.ts";
-import type { MeasuredSystem } from "./metrics.ts";
-import { objectiveSchema } from "./objectives.ts";
-import { observeSchema } from "./observe.ts";
-import { placementSchema } from "./placement-section.ts";
-import { requestActionSchema } from "./request-action.ts";
+import { actionSchema } from "./actions/actions.ts";
+import { requestActionSchema } from "./actions/request-action.ts";
+import { imageUpgrade } from "./actions/upgrades.ts";
+import { faultSchema } from "./faults/faults.ts";
+import { linkFaultKinds } from "./faults/link-faults.ts";
+import { withDeadline } from "./faults/timing.ts";
+import type { MeasuredSystem } from "./objectives/metrics.ts";
+import { objectiveSchema } from "./objectives/objectives.ts";
+import { failoverNeeds } from "./objectives/sample-requirements.ts";
+import { observeSchema } from "./observe/observe.ts";
+import { placementSchema } from "./placement/section.ts";
 import { type AnySystem, type SystemName, systems, withDescribed } from "./systems/index.ts";
 import { durationSchema } from "./units.ts";
-import { imageUpgrade } from "./upgrades.ts";
+import { arrivalSchema } from "./workload/arrival.ts";
 
 /** Version of the experiment file this program reads. */
 export const experimentSchemaVersion = "orrery/v1";

@@ -1,24 +1,24 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { z } from "zod";
-import { readDocuments, YamlDocument } from "./documents.ts";
+import { parseOptions, pathText, problemsOf, segmentsOf } from "./advice/zod-issues.ts";
 import { InputError, messageOf, type Problem, refusal } from "./errors.ts";
-import { stringifyExactJson, unsafeIntegersIn } from "./exact-numbers.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
 import { crossFieldProblems, experimentWarnings } from "./experiment-problems.ts";
+import { stringifyExactJson, unsafeIntegersIn } from "./files/exact-numbers.ts";
+import { parseYaml, requireShallow } from "./files/parse-yaml.ts";
+import { withTexts } from "./files/preserve-scalars.ts";
+import { type Locate, placed } from "./files/source-positions.ts";
+import { readTextFile } from "./files/text-file.ts";
+import { decodeText } from "./files/yaml-checks.ts";
+import { readDocuments, YamlDocument } from "./files/yaml-documents.ts";
 import { writtenJsonSchema } from "./json-schema.ts";
 import type { Assumed } from "./keramik/convert.ts";
 import { missingNetwork } from "./keramik/missing-network.ts";
 import { readKeramik } from "./keramik/read.ts";
 import { isKeramik, resourcesIn } from "./keramik/resources.ts";
-import { expressionsOf, readsCollector } from "./observe.ts";
-import { parseYaml, requireShallow } from "./parse-yaml.ts";
-import { type Locate, placed } from "./positions.ts";
+import { expressionsOf, readsCollector } from "./observe/observe.ts";
 import { builtInSystems, type SystemName, systemNames } from "./systems/index.ts";
-import { readTextFile } from "./text-file.ts";
-import { withTexts } from "./texts-as-written.ts";
-import { decodeText } from "./yaml-text.ts";
-import { parseOptions, pathText, problemsOf, segmentsOf } from "./zod-issues.ts";
 
 /** An experiment, checked and resolved, with what it was made from. */
 export interface LoadedExperiment {

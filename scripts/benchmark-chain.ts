@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { record } from "../checkers/chain/record.ts";
 import { newChainLog } from "../checkers/chain/rows.ts";
-import { judgeRecordings, plainChain, specOf } from "../test/support/simulated-chain.ts";
-import { stubChain, stubSection } from "../test/support/stub-chain.ts";
+import { judgeRecordings, plainChain, specOf } from "../test/support/chains/simulated-chain.ts";
+import { stubChain, stubSection } from "../test/support/chains/stub-chain.ts";
 import { systemClock } from "../workloads/core/clock.ts";
 import { blocks } from "../workloads/custom/blocks.ts";
 

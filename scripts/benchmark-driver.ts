@@ -7,11 +7,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { decodeFromCompressedBase64 } from "hdr-histogram-js";
 import { messageOf } from "../schema/errors.ts";
-import type { RunSpec } from "../schema/run.ts";
+import type { RunSpec } from "../schema/run/spec.ts";
 import { Stage } from "../test/unit/workloads/support/processes.ts";
 import { run } from "../toolchain/exec.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { unpackPackages } from "../toolchain/packages.ts";
+import { unpackPackages } from "../toolchain/install/packages.ts";
 
 /**
  * Compares the driver with other programs that send load, one after the other against one stub on loopback: what CPU a request
@@ -77,7 +77,9 @@ async function measure({ name, paces, start }: Sender, stub: ChildProcess, url: 
     const sending = await start(url, pace);
     while ((await ask(stalls)) < before + 100) await sleep(10);
     await sleep(warmupMs);
-    const [cpuMs, requests, beganMs] = [await cpuMsOf(sending.pid), await ask(stalls), performance.now()];
+    const cpuMs = await cpuMsOf(sending.pid);
+    const requests = await ask(stalls);
+    const beganMs = performance.now();
     await sleep(measureMs);
     const sent = (await ask(stalls)) - requests;
     const result = {

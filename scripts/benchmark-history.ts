@@ -1,6 +1,6 @@
 import { initialValue, isLinearizable } from "../checkers/linearizability/search.ts";
 import { shortestProof } from "../checkers/linearizability/shortest.ts";
-import { type Register, simulateRegister } from "../test/support/register.ts";
+import { type Register, simulateRegister } from "../test/support/results/register.ts";
 
 /** Prints what it costs to check histories, in CPU time of this process. */
 const loads: readonly (readonly [name: string, keys: number, load: Omit<Register, "seed">])[] = [

@@ -1,8 +1,8 @@
 import { cpus, loadavg } from "node:os";
 import { parseArgs } from "node:util";
 import { formatRatio } from "../analysis/report/format.ts";
-import type { RunSpec } from "../schema/run.ts";
-import { QuorumChain } from "../test/support/quorum-chain.ts";
+import type { RunSpec } from "../schema/run/spec.ts";
+import { QuorumChain } from "../test/support/chains/quorum-chain.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
 import { connect } from "../workloads/quorum/connector.ts";
@@ -20,7 +20,11 @@ const chain = await QuorumChain.start({ geth, nodes: 3, accounts: 64 });
 try {
   const reference = { transfers: Number(values.transfers), pairs: Number(values.pairs) };
   const spec = {
-    ...{ run: "benchmark", experiment: "quorum", system: "quorum", seed: 1, workers: 1 },
+    run: "benchmark",
+    experiment: "quorum",
+    system: "quorum",
+    seed: 1,
+    workers: 1,
     operations: { transfer: 1 },
     parameters: { keys: 1, valueSize: 32, reference },
     endpoints: chain.endpoints,

@@ -3,17 +3,20 @@ import { mkdtemp, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { WorkerResult } from "../schema/results.ts";
-import { startAtMs } from "../test/support/operation-results.ts";
+import type { WorkerResult } from "../schema/results/run-files.ts";
 import { uniformRandom } from "../test/support/random.ts";
-import { makeRunFolder } from "../test/support/results.ts";
-import { EventLog } from "../workloads/core/events.ts";
-import { Recorder } from "../workloads/core/recorder.ts";
+import { startAtMs } from "../test/support/results/operation-results.ts";
+import { makeRunFolder } from "../test/support/results/results.ts";
+import { EventLog } from "../workloads/core/event-log.ts";
+import { Recorder } from "../workloads/core/operation-stats.ts";
 
 /** One hour at 5,000/s from four workers: 18 million operations, half of them writes. The leader is killed every minute. */
 const run = "20260115-120000";
-const [workers, ratePerSecond, keys] = [4, 5_000, 1_000];
-const [warmupMs, measureMs] = [5_000, 3_600_000];
+const workers = 4;
+const ratePerSecond = 5_000;
+const keys = 1_000;
+const warmupMs = 5_000;
+const measureMs = 3_600_000;
 const kills = Array.from({ length: measureMs / 60_000 }, (_, minute) => minute * 60_000 + 30_000);
 /** Nothing is answered for so long after a kill; after the last, for long enough to be a halt. */
 const outageMs = (killAtMs: number): number => (killAtMs === kills.at(-1) ? 6_000 : 1_000);
@@ -28,7 +31,12 @@ export async function judgeLongRun(): Promise<string> {
     const recorded: WorkerResult["operations"][] = [];
     for (let worker = 0; worker < workers; worker += 1) recorded.push(await recordWorker(worker, events(worker)));
     await makeRunFolder(folder, {
-      ...{ run, workers, warmupMs, measureMs, killAtMs: kills, ratePerSecond: 1 },
+      run,
+      workers,
+      warmupMs,
+      measureMs,
+      killAtMs: kills,
+      ratePerSecond: 1,
       editSpec: (spec) => ({ ...spec, arrival: { ...spec.arrival, ratePerSecond } }),
       editExperiment: ({ workload, ...others }) => {
         return { ...others, workload: { ...workload, arrival: { rate: `${ratePerSecond}/s` } } };

@@ -6,8 +6,8 @@ import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadExperiment } from "../schema/load.ts";
-import { kwokModule, kwokVersion, startFakeCluster } from "../test/support/fake-nodes.ts";
 import { freePorts } from "../test/support/ports.ts";
+import { kwokModule, kwokVersion, startFakeCluster } from "../test/support/stubs/fake-nodes.ts";
 import { exec } from "../toolchain/exec.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { measured, type Usage } from "./benchmark-scale/measure.ts";
@@ -32,7 +32,8 @@ objectives: [{metric: lost_writes, max: 0}]
 /** @returns the usage of each step, and the size of the report in bytes */
 async function measureSize(members: number, folder: string, results: string) {
   const name = `scale-${members}-${process.pid}`;
-  const [file, runFolder] = [join(folder, "experiment.yaml"), join(results, name, run)];
+  const file = join(folder, "experiment.yaml");
+  const runFolder = join(results, name, run);
   const [port = 0] = await freePorts(1);
   await writeFile(file, experimentOf(name, members, port));
   const cluster = await startFakeCluster(OrreryHome.fromEnvironment(), folder, Math.max(2, Math.ceil(members / 50)));

@@ -4,11 +4,11 @@
  *
  * Usage: node scripts/benchmark-search.ts [seeds]
  */
-import { FaultSearch } from "../analysis/break/search.ts";
+import { FaultSearch } from "../analysis/fault-search/search.ts";
 import { median } from "../analysis/metrics/numbers.ts";
 import { loadExperiment } from "../schema/load.ts";
 import { faultChoices } from "../schema/study/fault-choices.ts";
-import { type Happened, SimulatedFaults, type Weakness } from "../test/support/simulated-faults.ts";
+import { type Happened, SimulatedFaults, type Weakness } from "../test/support/results/simulated-faults.ts";
 
 const limitMs = 60 * 60_000;
 /** The share of triggers that cause damage. */

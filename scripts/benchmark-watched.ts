@@ -1,5 +1,5 @@
 import { type Browser, chromium } from "playwright-core";
-import { summarySchema } from "../schema/summary.ts";
+import { summarySchema } from "../schema/results/summary.ts";
 import { execute, orrery } from "../test/support/cli.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
@@ -38,7 +38,8 @@ async function run(watcher?: Browser): Promise<string> {
 
 try {
   await run(); // deploys the network
-  const [unwatched, watched]: [string[], string[]] = [[], []];
+  const unwatched: string[] = [];
+  const watched: string[] = [];
   for (let turn = 0; turn < 2 * Number(count); turn += 1) {
     const isWatched = turn % 4 === 1 || turn % 4 === 2; // ABBA, so that a drift of the machine favours neither
     (isWatched ? watched : unwatched).push(await run(isWatched ? browser : undefined));

@@ -49,7 +49,8 @@ function timed(
 
 /** CPU time that drivers took for an operation of the measure phase. */
 async function driverCpu(): Promise<string> {
-  let [seconds, operations] = [0, 0];
+  let seconds = 0;
+  let operations = 0;
   for await (const conductor of glob(join(results, "*", "*", "conductor.json"))) {
     for (const { result } of (await readRun(dirname(conductor))).workers) {
       seconds += result.health.cpu?.usedSeconds ?? Number.NaN;

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { withTables } from "../analysis/sql/document.ts";
-import { fieldPages } from "../schema/field-pages.ts";
 import { experimentJsonSchema } from "../schema/json-schema.ts";
+import { fieldPages } from "./field-pages.ts";
 import { compileContract } from "./solidity.ts";
 
 /** Writes the files that are made from others; with `--check` it only says whether they are fresh. */

@@ -86,7 +86,8 @@ async function search(bug: KnownBug): Promise<Row["search"]> {
 
 const rows: Row[] = [];
 for (const bug of bugs) {
-  const [faulty, fixed] = [await side(bug, "faulty"), await side(bug, "fixed", "--set", bug.fixed)];
+  const faulty = await side(bug, "faulty");
+  const fixed = await side(bug, "fixed", "--set", bug.fixed);
   rows.push({ bug, faulty, fixed, search: await search(bug) });
 }
 console.log(markdownTable(rows));

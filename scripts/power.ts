@@ -1,5 +1,5 @@
 import { compareRuns } from "../analysis/compare/compare.ts";
-import { simulatedMedians, simulatedRuns, trial } from "../test/support/variation.ts";
+import { simulatedMedians, simulatedRuns, trial } from "../test/support/results/variation.ts";
 
 /** Prints how often `orrery compare` finds a shift of 10 %, by variation and runs a side. */
 const trials = 200;

@@ -22,7 +22,8 @@ try {
   const body = page.locator("body");
   /** From one element to the end of another. */
   const shoot = async (name: string, from: Locator, to: Locator): Promise<void> => {
-    const [start, end] = [await from.boundingBox(), await to.boundingBox()];
+    const start = await from.boundingBox();
+    const end = await to.boundingBox();
     if (start === null || end === null) throw new Error(`${name}: what it is to show is not on the page`);
     const y = Math.max(0, start.y - 24);
     const clip = { x: 0, y, width: 1_100, height: end.y + end.height + 20 - y };

@@ -1,6 +1,6 @@
 import { lossProblems } from "../components/kubernetes/stored-data.ts";
 import { InputError } from "../schema/errors.ts";
-import type { DataChange } from "../schema/preview.ts";
+import type { DataChange } from "../schema/results/preview.ts";
 
 /**
  * Refuses an update that would lose stored data. Both the CLI and the Pulumi program call this function.

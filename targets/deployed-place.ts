@@ -5,7 +5,7 @@ import { ApiException, type KubeConfig } from "@kubernetes/client-node";
 import { z } from "zod";
 import type { TargetConnection } from "../components/cluster-target.ts";
 import { EnvironmentError, InputError } from "../schema/errors.ts";
-import { yamlValue } from "../schema/parse-yaml.ts";
+import { yamlValue } from "../schema/files/parse-yaml.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { answered, coreApi, kubeConfigOf, namespaceUid, readKubeconfig } from "./kube-client.ts";
 import { isKubeconfigText } from "./kubeconfig.ts";
@@ -107,7 +107,8 @@ function deployedElsewhere(stack: string, there: string, here: string): InputErr
 export async function requireSameCluster(place: DeployedPlace, chosen: Access): Promise<void> {
   const { kubeconfig } = place.access;
   if (isSameAccess(place.access, chosen) || !(isKubeconfigText(kubeconfig) || existsSync(kubeconfig))) return;
-  const [before, now] = [readKubeconfig(place.access.kubeconfig), configOf(chosen)];
+  const before = readKubeconfig(place.access.kubeconfig);
+  const now = configOf(chosen);
   before.setCurrentContext(place.access.context);
   if (isDeepStrictEqual(clusterIn(place.access), clusterIn(chosen)) || (await isPlaceLost(place, chosen))) return;
   throw new EnvironmentError(

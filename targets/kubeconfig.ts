@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { stringify } from "yaml";
 import { z } from "zod";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
-import { yamlValue } from "../schema/parse-yaml.ts";
+import { yamlValue } from "../schema/files/parse-yaml.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 
 const entry = z.looseObject({ name: z.string() });

@@ -4,7 +4,7 @@ import type { BuiltImage } from "../images/archives.ts";
 import type { ImageName } from "../images/table.ts";
 import type { Problem } from "../schema/errors.ts";
 import type { Experiment } from "../schema/experiment.ts";
-import type { Footprint } from "../schema/preview.ts";
+import type { Footprint } from "../schema/results/preview.ts";
 import type { Check } from "../toolchain/doctor.ts";
 import type { Progress } from "../toolchain/progress.ts";
 

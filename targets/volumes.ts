@@ -10,7 +10,7 @@ import {
 import { type Deployed, deployedOf } from "../components/kubernetes/deployed.ts";
 import { changesOf, type DataRecord, type SizedVolume, type StoredData } from "../components/kubernetes/stored-data.ts";
 import { RunFailure } from "../schema/errors.ts";
-import type { DataChange } from "../schema/preview.ts";
+import type { DataChange } from "../schema/results/preview.ts";
 import { formatBytes } from "../schema/units.ts";
 import { answered, coreApi } from "./kube-client.ts";
 import { amount } from "./preflight/needs.ts";
@@ -55,7 +55,8 @@ export async function changesOfData(place: DataPlace, known: DataRecord, wanted:
  * or removed.
  */
 export async function retainVolumes({ config, namespace }: DataPlace): Promise<void> {
-  const [apps, core] = [config.makeApiClient(AppsV1Api), coreApi(config)];
+  const apps = config.makeApiClient(AppsV1Api);
+  const core = coreApi(config);
   const policy = { whenDeleted: "Retain", whenScaled: "Retain" };
   const body = { spec: { persistentVolumeClaimRetentionPolicy: policy } };
   const sets = async () => (await apps.listNamespacedStatefulSet({ namespace })).items;

@@ -5,11 +5,11 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { OrreryHome } from "../toolchain/home.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { type SuiteName, suiteNames, suiteOf } from "./suites.ts";
-import { changedFiles, suitesFor } from "./support/changed.ts";
 import { enduranceSeed, type Level, levels, variables } from "./support/level.ts";
-import { runSuite } from "./support/suite-process.ts";
-import { readTally, tallyText, tallyVariable, withSkipFailures } from "./support/tally.ts";
-import { shareTestHome } from "./support/test-home.ts";
+import { changedFiles, suitesFor } from "./support/runner/changed.ts";
+import { runSuite } from "./support/runner/suite-process.ts";
+import { readTally, tallyText, tallyVariable, withSkipFailures } from "./support/runner/tally.ts";
+import { shareTestHome } from "./support/runner/test-home.ts";
 
 /** The runner behind `npm test`, `npm run test:all`, `npm run test:changed` and `.ci/run`. */
 interface Options {

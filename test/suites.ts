@@ -40,6 +40,7 @@ export const suites = {
       ...["components/kubernetes", "components/workload", "stacks", "cli", "local"],
       ...[
         "schema/*.ts",
+        "schema/{checkers,files,logs,network,objectives,placement,results,run,workload}",
         "schema/systems/{index,system}.ts",
         "checkers",
         "analysis/*.ts",
@@ -53,13 +54,24 @@ export const suites = {
     level: "ci",
     include: e2e("links", "member-faults", "downtime"),
     setup: ["cluster"],
-    covers: ["workloads/conductor", "components/workload", "nodes/fault-agent", "analysis/checks", "schema/*fault*.ts"],
+    covers: [
+      "workloads/conductor",
+      "components/workload",
+      "nodes/fault-agent",
+      "analysis/checks",
+      "schema/{actions,faults,links}",
+    ],
   },
   upgrade: {
     level: "ci",
     include: e2e("upgrade"),
     setup: ["cluster"],
-    covers: ["workloads/conductor/faults/upgrade.ts", "schema/upgrades.ts", "components/kv", "components/systems.ts"],
+    covers: [
+      "workloads/conductor/faults/upgrade.ts",
+      "schema/actions/upgrades.ts",
+      "components/kv",
+      "components/systems.ts",
+    ],
   },
   custom: {
     level: "ci",
@@ -168,7 +180,7 @@ export const suites = {
       "examples/litecoin*",
       "examples/{setup,connectors}/litecoin*",
       "images/assembled*",
-      "toolchain/{packages.ts,link-alternatives.sh}",
+      "toolchain/{install/packages.ts,link-alternatives.sh}",
     ],
   },
   corrupt: {
@@ -255,7 +267,7 @@ export const suites = {
     isEndurance: true,
     include: e2e("break"),
     setup: ["cluster"],
-    covers: ["analysis/break", "analysis/study", "schema/study"],
+    covers: ["analysis/fault-search", "analysis/study", "schema/study"],
   },
   /** Continuous load and faults, to find resource leaks. */
   long: {

@@ -2,7 +2,7 @@ import { lstat, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/
 import { join, relative } from "node:path";
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { sha256Of } from "../schema/file-digest.ts";
+import { sha256Of } from "../schema/files/file-digest.ts";
 import { exec } from "./exec.ts";
 import { ifMissing } from "./files.ts";
 import type { ToolSpec, VersionProbe } from "./tool-spec.ts";

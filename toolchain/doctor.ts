@@ -1,12 +1,12 @@
 import { readFile } from "node:fs/promises";
 import { availableParallelism, totalmem } from "node:os";
-import { hasApt } from "./apt.ts";
-import { condaClient } from "./conda.ts";
 import { exec } from "./exec.ts";
-import { type Found, findProgram } from "./find.ts";
-import { goProbe, oldestGo } from "./go-build.ts";
+import { type Found, findProgram } from "./find-program.ts";
 import { freeBytes, minimumFreeBytes, type OrreryHome } from "./home.ts";
-import { installHint, withoutAptFix } from "./packages.ts";
+import { hasApt } from "./install/apt.ts";
+import { condaClient } from "./install/conda.ts";
+import { goProbe, oldestGo } from "./install/go-build.ts";
+import { installHint, withoutAptFix } from "./install/packages.ts";
 import { installedKubernetesPlugin } from "./pulumi.ts";
 import { rustUser } from "./rust-user.ts";
 import { currentPlatform, type ToolSpec } from "./tool-spec.ts";
@@ -66,7 +66,9 @@ export async function doctor(home: OrreryHome, options: DoctorOptions): Promise<
 async function machineChecks(home: OrreryHome): Promise<Check[]> {
   const gib = (bytes: number) => `${(bytes / 1024 ** 3).toFixed(1)} GiB`;
   const { node } = process.versions;
-  const [free, memory, cores] = [await freeBytes(home.cache), totalmem(), availableParallelism()];
+  const free = await freeBytes(home.cache);
+  const memory = totalmem();
+  const cores = availableParallelism();
   const forNode = "Run npm ci: it installs a separate Node.js for the npm scripts.";
   const forDisk = "Free some space, or set ORRERY_HOME to a folder on another disk.";
   const forMemory = "Expect nodes to be killed for lack of memory; use a smaller network or another machine.";

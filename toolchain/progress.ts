@@ -95,7 +95,8 @@ export function lineProgress(write: (line: string) => void): Progress {
  */
 export function startEta(offset = 0, startedAt = Date.now()) {
   return (done: number, total: number, now = Date.now()): number | undefined => {
-    const [elapsed, moved] = [now - startedAt, done - offset];
+    const elapsed = now - startedAt;
+    const moved = done - offset;
     return elapsed < 1000 || moved <= 0 ? undefined : Math.max(0, ((total - done) * elapsed) / moved);
   };
 }

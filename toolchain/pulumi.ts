@@ -1,7 +1,7 @@
 import { mkdir, readdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { isExecutable } from "./find.ts";
+import { isExecutable } from "./find-program.ts";
 import type { OrreryHome } from "./home.ts";
 import { besideProxy } from "./proxy.ts";
 import { pruneWhenComplete, type ResolveOptions, resolveTools, type Tools } from "./toolchain.ts";

@@ -1,7 +1,7 @@
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { type ExecOptions, exec } from "./exec.ts";
-import { isExecutable } from "./find.ts";
+import { isExecutable } from "./find-program.ts";
 
 /** The folder of rustup's programs, below that of the user. */
 const inHome = ".cargo/bin";

@@ -3,7 +3,7 @@ import { readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type Manifest, madeFrom } from "./cache.ts";
 import type { OrreryHome } from "./home.ts";
-import { distribution, shortHash } from "./packages.ts";
+import { distribution, shortHash } from "./install/packages.ts";
 import { forPlatform, type GoBuild, linkerFlags, ownSources, type ToolContext, type ToolSpec } from "./tool-spec.ts";
 
 /** The ways to make a tool that its entry in the table names, in the order in which they are tried. */

@@ -1,5 +1,5 @@
-import { distributionTools } from "./distribution-tools.ts";
-import { kubernetesClient } from "./stand-ins.ts";
+import { distributionTools } from "./install/distribution-tools.ts";
+import { kubernetesClient } from "./install/go-substitutes.ts";
 import type { GoBuild, ReleaseFile, ToolSpec } from "./tool-spec.ts";
 
 /**
@@ -136,7 +136,9 @@ export const tools = {
         output: "pulumi",
         ldflags: [pulumiVersionFlag],
         standIns: [
-          ...["github.com/pulumi/pulumi/pkg/v3", "gocloud.dev", "github.com/aws/aws-sdk-go-v2/service/s3"],
+          "github.com/pulumi/pulumi/pkg/v3",
+          "gocloud.dev",
+          "github.com/aws/aws-sdk-go-v2/service/s3",
           "github.com/alecthomas/chroma",
         ],
         cpuSeconds: 65,

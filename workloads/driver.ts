@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { z } from "zod";
 import { log } from "../nodes/shared/log.ts";
 import { exitCodes, messageOf } from "../schema/errors.ts";
-import { runSpecSchema } from "../schema/run.ts";
+import { runSpecSchema } from "../schema/run/spec.ts";
 import { runWorker, type WorkerTask } from "./core/worker.ts";
 
 const environmentSchema = z.object({

@@ -1,4 +1,4 @@
-import type { Reason } from "../../schema/summary.ts";
+import type { Reason } from "../../schema/results/summary.ts";
 import type { Protocol } from "../measured-run.ts";
 
 /** Something a check found. A failure makes the run invalid; a warning does not. */

@@ -1,5 +1,5 @@
-import type { WorkerResult } from "../../schema/results.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import type { WorkerResult } from "../../schema/results/run-files.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { formatCount, formatMs } from "../report/format.ts";
 import { eachOperation } from "../results/events.ts";

@@ -1,10 +1,10 @@
-import { quantiles } from "../../schema/judged-operations.ts";
-import type { PercentileName } from "../../schema/metric-names.ts";
-import type { RunSpec } from "../../schema/run.ts";
-import { scheduleOf } from "../../schema/schedule.ts";
+import type { PercentileName } from "../../schema/objectives/metric-names.ts";
+import { quantiles } from "../../schema/objectives/sample-requirements.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
+import { scheduleOf } from "../../schema/workload/schedule.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { byPercentile, mergeHistograms, percentilesMs } from "../metrics/histogram.ts";
-import { latencyMetric } from "../metrics/measured.ts";
+import { latencyMetric } from "../metrics/measured-operations.ts";
 import { Numbers, nearestRank } from "../metrics/numbers.ts";
 import { formatCount, formatMs, formatRatio } from "../report/format.ts";
 import { eachOperation } from "../results/events.ts";

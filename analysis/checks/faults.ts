@@ -1,15 +1,15 @@
 import { nameSome } from "../../schema/errors.ts";
-import { isBlockEvent } from "../../schema/fault-times.ts";
-import { countOfTarget, faultTraits } from "../../schema/faults.ts";
-import { linksOf } from "../../schema/link-set.ts";
-import { isPlace } from "../../schema/places.ts";
+import { countOfTarget, faultTraits } from "../../schema/faults/faults.ts";
+import { isBlockEvent } from "../../schema/faults/timing.ts";
+import { linksOf } from "../../schema/links/link-set.ts";
+import { isPlace } from "../../schema/placement/zones.ts";
 import type {
   FaultEvidence,
   PlannedFault,
   PlannedLinkFault,
   PlannedMemberFault,
   PlannedUpgrade,
-} from "../../schema/run.ts";
+} from "../../schema/run/spec.ts";
 import type { Protocol } from "../measured-run.ts";
 import { faultName, formatMs, meantText, plural } from "../report/format.ts";
 import type { Check, Findings } from "./check.ts";
@@ -53,10 +53,8 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protoco
   } else if ("program" in planned) {
     checkVersions(planned, evidence, run, found);
   } else if ("request" in planned) {
-    const [wanted, ok] = [
-      countOfTarget(targetOf(planned, evidence)),
-      evidence.answers?.filter((one) => one.ok).length ?? 0,
-    ];
+    const wanted = countOfTarget(targetOf(planned, evidence));
+    const ok = evidence.answers?.filter((one) => one.ok).length ?? 0;
     if (ok !== wanted) found.failure(`${name} targeted ${plural(wanted, "pod")}, but succeeded at ${ok}.`, fixes.look);
   } else if ("target" in planned) {
     checkTarget(planned, evidence, found);
@@ -142,7 +140,9 @@ function checkVersions(
 /** Checks the number, role and ordinals of the affected members. */
 function checkTarget(planned: PlannedMemberFault, evidence: FaultEvidence, found: Findings): void {
   const name = faultName(planned);
-  const [target, { kind }, { members }] = [targetOf(planned, evidence), planned, evidence];
+  const target = targetOf(planned, evidence);
+  const { kind } = planned;
+  const { members } = evidence;
   const wanted = countOfTarget(target);
   const hit = members.filter((member) => member.goneAtMs !== null);
   if (hit.length !== wanted) {

@@ -1,6 +1,6 @@
-import { linksOf } from "../../schema/link-set.ts";
-import type { LinkAspect, NetworkEvidence } from "../../schema/links.ts";
-import type { FaultEvidence } from "../../schema/run.ts";
+import { linksOf } from "../../schema/links/link-set.ts";
+import type { LinkAspect, NetworkEvidence } from "../../schema/links/links.ts";
+import type { FaultEvidence } from "../../schema/run/spec.ts";
 import type { Protocol } from "../measured-run.ts";
 import { aspects, type Comparison, compareLinks, linkTolerances } from "../metrics/link-aspects.ts";
 import { type LinkChange, outcomesOf, profileChange } from "../metrics/link-outcomes.ts";
@@ -155,7 +155,8 @@ function checkReplacements(
   found: Findings,
 ): void {
   const concerned = periods.filter((period) => fault === undefined || period.faults.includes(fault));
-  const [fromAtMs, toAtMs] = [concerned[0]?.fromAtMs ?? 0, concerned.at(-1)?.toAtMs ?? 0];
+  const fromAtMs = concerned[0]?.fromAtMs ?? 0;
+  const toAtMs = concerned.at(-1)?.toAtMs ?? 0;
   if (concerned.some(({ pods }) => pods === undefined)) return; // older results do not tell which pod was measured
   for (const { pod, replacementUid, readyAtMs } of faults.flatMap(({ members }) => members)) {
     const isConcerned = links === undefined || links.countFrom(pod) + links.countTo(pod) > 0;

@@ -1,5 +1,5 @@
-import { unambiguous } from "../../schema/pattern-dialects.ts";
-import { hiddenRestartsFix, hiddenRestartsRule } from "../../schema/restart-loops.ts";
+import { unambiguous } from "../../schema/expressions/regex-dialects.ts";
+import { hiddenRestartsFix, hiddenRestartsRule } from "../../schema/logs/restart-loops.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { plural } from "../report/format.ts";

@@ -1,7 +1,7 @@
-import type { Objective } from "../../schema/objectives.ts";
+import type { Objective } from "../../schema/objectives/objectives.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { MeasuredRun, WholeRun } from "../measured-run.ts";
-import { latencyMetric } from "../metrics/measured.ts";
+import { latencyMetric } from "../metrics/measured-operations.ts";
 import { judgeObjectives } from "../objectives.ts";
 import { formatRatio } from "../report/format.ts";
 import { eachOperation, type LoggedOperation } from "../results/events.ts";

@@ -1,6 +1,6 @@
-import { sharedNodeText } from "../../schema/member-places.ts";
-import { incidentText } from "../../schema/node-incidents.ts";
-import { podChanges } from "../../schema/pod-changes.ts";
+import { sharedNodeText } from "../../schema/placement/zones.ts";
+import { incidentText } from "../../schema/results/node-incidents.ts";
+import { podChanges } from "../../schema/results/pod-changes.ts";
 import type { Protocol } from "../measured-run.ts";
 import { firstPods, placementOf } from "../metrics/placement.ts";
 import { formatMs, plural } from "../report/format.ts";

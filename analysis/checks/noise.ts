@@ -1,6 +1,6 @@
-import type { Objective } from "../../schema/objectives.ts";
+import type { Objective } from "../../schema/objectives/objectives.ts";
 import type { WholeRun } from "../measured-run.ts";
-import { latencyMetric } from "../metrics/measured.ts";
+import { latencyMetric } from "../metrics/measured-operations.ts";
 import { formatMs } from "../report/format.ts";
 import type { Check, Findings } from "./check.ts";
 import { reasons } from "./reasons.ts";

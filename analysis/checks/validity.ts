@@ -1,28 +1,28 @@
 import type { Doubt, Judgement } from "../../checkers/checker.ts";
 import { builtInCheckers } from "../../checkers/index.ts";
-import { parseMetric } from "../../schema/metrics.ts";
-import type { CheckResult, ObjectiveResult, Reason, Summary } from "../../schema/summary.ts";
+import { parseMetric } from "../../schema/objectives/metrics.ts";
+import type { CheckResult, ObjectiveResult, Reason, Summary } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { hasViolation } from "../checkers.ts";
+import { hasViolation } from "../checkers/run-checkers.ts";
 import type { Protocol, WholeRun } from "../measured-run.ts";
 import { plural, sentence } from "../report/format.ts";
 import type { RunData } from "../results/read.ts";
 import { type Check, Findings } from "./check.ts";
 import { clockCheck } from "./clock.ts";
-import { agreementCheck, failoverCheck, sampleCheck } from "./data.ts";
+import { agreementCheck, failoverCheck, sampleCheck } from "./data-consistency.ts";
 import { busyCheck, saturationCheck } from "./driver.ts";
-import { expressionsCheck } from "./expressions.ts";
 import { faultsCheck } from "./faults.ts";
-import { judgedCheck } from "./judged.ts";
+import { judgedCheck } from "./judged-operations.ts";
 import { linksCheck } from "./links.ts";
 import { hiddenRestartsCheck, logLinesCheck } from "./logs.ts";
 import { machineCheck } from "./machine.ts";
 import { membersCheck, type RunInCluster } from "./members.ts";
 import { noiseCheck } from "./noise.ts";
-import { ownMetricsCheck } from "./own-metrics.ts";
-import { workersCheck } from "./protocol.ts";
+import { expressionsCheck } from "./promql.ts";
 import { reasons } from "./reasons.ts";
+import { ownMetricsCheck } from "./system-metrics.ts";
 import { warmupCheck } from "./warm-up.ts";
+import { workersCheck } from "./workers.ts";
 
 type Checks<Run extends Protocol> = readonly (readonly [name: keyof typeof reasons, check: Check<Run>])[];
 
@@ -163,7 +163,8 @@ function judge<Run extends Protocol>(
         fix,
         ...(machine && { machine }),
       }));
-  const [failures, warnings] = [reasonsOf("failure"), reasonsOf("warning")];
+  const failures = reasonsOf("failure");
+  const warnings = reasonsOf("warning");
   const told = [...failures, ...warnings].map((reason) => reason.text).join(" ");
   const outcome =
     text === null ? "skipped" : failures.length > 0 ? "failed" : warnings.length > 0 ? "warned" : "passed";

@@ -1,8 +1,8 @@
-import { quantiles } from "../../schema/judged-operations.ts";
+import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import type { WholeRun } from "../measured-run.ts";
-import { latencyMetric, measuredOperations } from "../metrics/measured.ts";
+import { latencyMetric, measuredOperations } from "../metrics/measured-operations.ts";
 import { Numbers, nearestRank } from "../metrics/numbers.ts";
-import { type Steadiness, steadiness } from "../metrics/steady.ts";
+import { type Steadiness, steadiness } from "../metrics/steady-state.ts";
 import { formatCount, formatMs } from "../report/format.ts";
 import { eachOperation } from "../results/events.ts";
 import type { Check, Findings } from "./check.ts";
@@ -61,7 +61,8 @@ function decidedByBeginning(run: WholeRun, settledMs: number): { metric: string;
       if (dueMs >= settledAtMs) latencies.settled.push(latencyMs);
     });
     const share = quantiles[wanted.percentile];
-    const [all, rest] = [nearestRank(latencies.all.all, share), nearestRank(latencies.settled.all, share)];
+    const all = nearestRank(latencies.all.all, share);
+    const rest = nearestRank(latencies.settled.all, share);
     if (all === undefined || rest === undefined) {
       return [];
     }

@@ -1,6 +1,6 @@
-import type { Comparison, RunRecord } from "../../schema/comparison.ts";
+import type { Comparison, RunRecord } from "../../schema/results/comparison.ts";
 import { type CompareOptions, compareRuns } from "./compare.ts";
-import { defaultJudgeOptions } from "./judge.ts";
+import { defaultJudgeOptions } from "./significance.ts";
 
 /** Makes so many valid runs of a version and answers their records. */
 export type RunVersion = (version: string, runs: number) => Promise<readonly RunRecord[]>;
@@ -64,7 +64,8 @@ export async function bisect(
       steps,
     };
   }
-  let [good, bad] = [0, versions.length - 1];
+  let good = 0;
+  let bad = versions.length - 1;
   const unclear = new Set<number>();
   for (let next = nextVersion(good, bad, unclear); next !== undefined; next = nextVersion(good, bad, unclear)) {
     const outcome = await outcomeOf(versions[next] ?? "");

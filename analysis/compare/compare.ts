@@ -1,3 +1,4 @@
+import { InputError, refusal } from "../../schema/errors.ts";
 import {
   type Comparison,
   type ComparisonOutcome,
@@ -5,12 +6,11 @@ import {
   comparisonVersion,
   type MetricComparison,
   type RunRecord,
-} from "../../schema/comparison.ts";
-import { InputError, refusal } from "../../schema/errors.ts";
-import type { Reason } from "../../schema/summary.ts";
+} from "../../schema/results/comparison.ts";
+import type { Reason } from "../../schema/results/summary.ts";
 import { plural } from "../report/format.ts";
-import { defaultJudgeOptions, type JudgeOptions, judge, type Sample } from "./judge.ts";
 import { type Measure, matches, measuresOf, type Threshold, whyOnlyShown } from "./metrics.ts";
+import { defaultJudgeOptions, type JudgeOptions, judge, type Sample } from "./significance.ts";
 
 /** The runs of one side. */
 export interface Side {
@@ -189,7 +189,8 @@ function samplesOf(baseline: Side, candidate: Side, options: CompareOptions): Sa
       const rule = `${plural(missing, "run")} of ${runs.length} have no value for this metric.`;
       throw refusal(measure.metric, rule, "Leave those runs or this metric out.");
     }
-    const [first, second] = [valuesOf(baseline.runs, measure), valuesOf(candidate.runs, measure)];
+    const first = valuesOf(baseline.runs, measure);
+    const second = valuesOf(candidate.runs, measure);
     const onlyShown =
       missing > 0
         ? `${plural(missing, "run")} of ${runs.length} had no value`

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Comparison } from "../../schema/comparison.ts";
 import { type InputError, refusal } from "../../schema/errors.ts";
+import type { Comparison } from "../../schema/results/comparison.ts";
 import { experimentNames } from "../results/run-folders.ts";
 import { baselineNames, isBaselineName, readBaseline } from "./baseline.ts";
 import { type CompareOptions, compareRuns, invalidComparison, type Side } from "./compare.ts";

@@ -1,7 +1,7 @@
 import { Document } from "yaml";
 import { z } from "zod";
 import { type Experiment, experimentSchemas } from "../../schema/experiment.ts";
-import { withoutImages } from "../../schema/named-images.ts";
+import { withoutImages } from "../../schema/images/image-references.ts";
 import { systemNames } from "../../schema/systems/index.ts";
 
 /** Settings by path, as JSON text. */

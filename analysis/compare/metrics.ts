@@ -1,9 +1,9 @@
 import { allCheckers, strictViolationOf } from "../../checkers/index.ts";
-import type { RunRecord } from "../../schema/comparison.ts";
 import { refusal } from "../../schema/errors.ts";
-import { operationsNeeded } from "../../schema/judged-operations.ts";
-import type { MetricKind } from "../../schema/metric-names.ts";
-import { type Metric, parseMetric } from "../../schema/metrics.ts";
+import type { MetricKind } from "../../schema/objectives/metric-names.ts";
+import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";
+import { operationsNeeded } from "../../schema/objectives/sample-requirements.ts";
+import type { RunRecord } from "../../schema/results/comparison.ts";
 import { systems } from "../../schema/systems/index.ts";
 import { formatCount } from "../report/format.ts";
 

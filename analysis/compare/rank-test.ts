@@ -33,7 +33,10 @@ const exactUpTo = 60;
 export function rankTest(strata: readonly Stratum[]): RankTest {
   const isExact = strata.every(({ first, second }) => first.length + second.length <= exactUpTo);
   let counts = Float64Array.of(1);
-  let [at, u, pairs, variance] = [0, 0, 0, 0];
+  let at = 0;
+  let u = 0;
+  let pairs = 0;
+  let variance = 0;
   for (const { first, second } of strata) {
     const { ranks, ties } = midRanks([...first, ...second]);
     const rankSum = ranks.slice(first.length).reduce((sum, rank) => sum + rank, 0);
@@ -56,7 +59,8 @@ export function rankTest(strata: readonly Stratum[]): RankTest {
 }
 
 function exactTails(counts: Float64Array, at: number): { greater: number; less: number } {
-  let [below, above] = [0, 0];
+  let below = 0;
+  let above = 0;
   counts.forEach((count, sum) => {
     below += sum < at ? count : 0;
     above += sum > at ? count : 0;
@@ -170,7 +174,8 @@ export function shiftInterval(strata: readonly Stratum[], alpha: number): Interv
 
 /** Place of the first value for which something holds that holds for all larger ones, too; the length where there is none. */
 function firstWhere(values: Float64Array, holds: (value: number) => boolean): number {
-  let [low, high] = [0, values.length];
+  let low = 0;
+  let high = values.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (holds(values[middle] ?? 0)) high = middle;
@@ -213,7 +218,8 @@ export function normalCdf(x: number): number {
 
 /** The value a share `p` of a standard normal lies below, by halving; ±8 for shares that differ from 0 or 1 by less. */
 export function normalQuantile(p: number): number {
-  let [low, high] = [-8, 8];
+  let low = -8;
+  let high = 8;
   for (let step = 0; step < 60; step += 1) {
     const middle = (low + high) / 2;
     if (normalCdf(middle) < p) {

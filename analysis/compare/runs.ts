@@ -1,7 +1,7 @@
 import type { Histogram } from "hdr-histogram-js";
-import type { RunRecord } from "../../schema/comparison.ts";
-import type { Environment, WorkerResult } from "../../schema/results.ts";
-import type { Summary } from "../../schema/summary.ts";
+import type { RunRecord } from "../../schema/results/comparison.ts";
+import type { Environment, WorkerResult } from "../../schema/results/run-files.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import type { WholeRun } from "../measured-run.ts";
 import { failingOperations } from "../metrics/success.ts";
 import { type Analysis, analyseRun } from "../summary.ts";

@@ -1,6 +1,6 @@
 import { styleText } from "node:util";
-import type { Comparison, Finding, MetricComparison } from "../../schema/comparison.ts";
 import { nameSome } from "../../schema/errors.ts";
+import type { Comparison, Finding, MetricComparison } from "../../schema/results/comparison.ts";
 import { formatMetric, formatRatio, plural } from "../report/format.ts";
 import { table as markdownTable } from "../report/markdown.ts";
 import { clean, type RenderOptions, table, wrapText } from "../report/terminal.ts";

@@ -1,9 +1,9 @@
-import { failoverNeeds } from "../../schema/judged-operations.ts";
-import { endOfFault, type FaultEvidence } from "../../schema/run.ts";
+import { failoverNeeds } from "../../schema/objectives/sample-requirements.ts";
+import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
 import { LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import { type Cut, type SentWrite, writesOfMajority } from "./cut-off.ts";
 import { Numbers, nearestRank } from "./numbers.ts";
+import { type Cut, type SentWrite, writesOfMajority } from "./partitioned-writes.ts";
 import { dueFrom, type Rows, rowsOf, sortedBy } from "./rows.ts";
 
 /**
@@ -119,7 +119,8 @@ function durationOf(stretch: Stretch, actedAtMs: number): number {
   const [first] = stretch.writes;
   if (first === undefined || isOutage(stretch) || first.intendedMs - actedAtMs <= failoverRules.quietMs)
     return sinceActMs;
-  let [waitedMs, untilMs] = [0, first.intendedMs];
+  let waitedMs = 0;
+  let untilMs = first.intendedMs;
   for (const { intendedMs, completedMs } of stretch.writes) {
     waitedMs += Math.max(0, completedMs - Math.max(intendedMs, untilMs));
     untilMs = Math.max(untilMs, completedMs);

@@ -1,7 +1,7 @@
 import { inflateSync } from "node:zlib";
 import { build, type Histogram } from "hdr-histogram-js";
-import { quantiles } from "../../schema/judged-operations.ts";
-import type { PercentileName } from "../../schema/metric-names.ts";
+import type { PercentileName } from "../../schema/objectives/metric-names.ts";
+import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 
 /** Digits every histogram keeps: a reported percentile is at most 1/1024 above the exact one. */
 export const significantDigits = 3;
@@ -36,7 +36,9 @@ export function addEncoded(histogram: Histogram, encoded: string): void {
   const counts = inner.subarray(headerBytes, headerBytes + inner.readInt32BE(4));
   let index = 0;
   for (let at = 0; at < counts.length; ) {
-    let [code, factor, byte] = [0, 1, 0x80];
+    let code = 0;
+    let factor = 1;
+    let byte = 0x80;
     for (; byte >= 0x80; factor *= 0x80) {
       byte = counts[at] ?? Number.NaN;
       code += (byte % 0x80) * factor;

@@ -1,4 +1,4 @@
-import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links.ts";
+import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links/links.ts";
 import { type LinkPeriod, type LinkReading, leastProbes } from "./links.ts";
 
 /** Largest distance of a link from what was asked for. */
@@ -263,7 +263,9 @@ export function binomialTails(
   }
   const odds = share / (1 - share);
   const mode = Math.min(total, Math.floor((total + 1) * share));
-  let [all, below, above] = [0, 0, 0];
+  let all = 0;
+  let below = 0;
+  let above = 0;
   const add = (at: number, weight: number): void => {
     all += weight;
     if (at <= count) below += weight;

@@ -1,6 +1,6 @@
-import { type LinkSet, linksOf } from "../../schema/link-set.ts";
-import { type LinkAspect, type LinkProfile, type LinkShape, linkAspects } from "../../schema/links.ts";
-import type { LinkOutcome, Summary } from "../../schema/summary.ts";
+import { type LinkSet, linksOf } from "../../schema/links/link-set.ts";
+import { type LinkAspect, type LinkProfile, type LinkShape, linkAspects } from "../../schema/links/links.ts";
+import type { LinkOutcome, Summary } from "../../schema/results/summary.ts";
 import type { Protocol } from "../measured-run.ts";
 import { aspects, type Comparison, compareLinks } from "./link-aspects.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods } from "./links.ts";
@@ -75,7 +75,8 @@ function regionDelays({ regions, shapes }: LinkProfile, periods: readonly LinkPe
   const members = Object.values(regions);
   const found = new Map<string, number[]>();
   for (const { link, asked, addedMs } of periods.flatMap(({ readings }) => readings)) {
-    const [from = "", to = ""] = [regions[link.from], regions[link.to]];
+    const from = regions[link.from] ?? "";
+    const to = regions[link.to] ?? "";
     if (addedMs !== null && asked.delayMs === shapes[from]?.[to]?.delayMs) {
       found.set(`${from} ${to}`, [...(found.get(`${from} ${to}`) ?? []), addedMs]);
     }

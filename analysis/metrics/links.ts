@@ -1,7 +1,13 @@
-import { faultTraits } from "../../schema/faults.ts";
-import { linksOf } from "../../schema/link-set.ts";
-import { type Link, type LinkShape, type MeasuredLink, type NetworkEvidence, plainLink } from "../../schema/links.ts";
-import { type FaultEvidence, startOfFault } from "../../schema/run.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import { linksOf } from "../../schema/links/link-set.ts";
+import {
+  type Link,
+  type LinkShape,
+  type MeasuredLink,
+  type NetworkEvidence,
+  plainLink,
+} from "../../schema/links/links.ts";
+import { type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
 import { median } from "./numbers.ts";
 
 /** One link in one period, beside the same link while nothing was asked of it. */
@@ -81,7 +87,8 @@ export interface MemberHit {
 
 /** Members that a fault hit itself, or that it cut off from all others. */
 export function membersHit(fault: FaultEvidence, pods: readonly string[]): MemberHit[] {
-  const [links, { members, shape, replicas, healedAtMs = null }] = [linksOf(fault), fault];
+  const links = linksOf(fault);
+  const { members, shape, replicas, healedAtMs = null } = fault;
   if (replicas !== undefined) return [];
   if (links === undefined) return members.map(({ pod, readyAtMs }) => ({ pod, backAtMs: readyAtMs }));
   if (shape?.cut !== true) return [];

@@ -60,7 +60,11 @@ export function memberGrid(run: WholeRun, maxColumns = 90): MemberGrid {
     const own = answers.get(ordinal) ?? [];
     const all = joined(own.map(({ latencies }) => latencies.all));
     return {
-      ...{ pod, group, ordinal, count: all.length, failed: own.reduce((sum, { failed }) => sum + failed, 0) },
+      pod,
+      group,
+      ordinal,
+      count: all.length,
+      failed: own.reduce((sum, { failed }) => sum + failed, 0),
       p50Ms: nearestRank(all, 0.5) ?? null,
       p99Ms: nearestRank(all, 0.99) ?? null,
       cells: own.map(({ latencies, failed }) => {

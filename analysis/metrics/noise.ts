@@ -1,8 +1,8 @@
-import { quantiles } from "../../schema/judged-operations.ts";
-import type { PercentileName } from "../../schema/metric-names.ts";
-import type { Stretch } from "../../schema/schedule.ts";
+import type { PercentileName } from "../../schema/objectives/metric-names.ts";
+import { quantiles } from "../../schema/objectives/sample-requirements.ts";
+import type { Stretch } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
-import { latencyMetric, measuredOperations } from "./measured.ts";
+import { latencyMetric, measuredOperations } from "./measured-operations.ts";
 import { Numbers, nearestRank } from "./numbers.ts";
 
 /**

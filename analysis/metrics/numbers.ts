@@ -37,10 +37,12 @@ export const sorted = (values: ArrayLike<number>): Float64Array => new Float64Ar
  */
 export function nearestRank(values: Float64Array, share: number): number | undefined {
   const place = Math.ceil(values.length * share) - 1;
-  let [first, last] = [0, values.length - 1];
+  let first = 0;
+  let last = values.length - 1;
   while (first < last) {
     const pivot = values[(first + last) >> 1] ?? 0;
-    let [low, high] = [first, last];
+    let low = first;
+    let high = last;
     while (low <= high) {
       while ((values[low] ?? pivot) < pivot) low += 1;
       while ((values[high] ?? pivot) > pivot) high -= 1;
@@ -67,6 +69,7 @@ export function longestGap(values: Float64Array): number {
 /** The middle value, or between the two in the middle; NaN of nothing. */
 export function median(values: readonly number[]): number {
   const inOrder = sorted(values);
-  const [lower = Number.NaN, upper = Number.NaN] = [inOrder[(inOrder.length - 1) >> 1], inOrder[inOrder.length >> 1]];
+  const lower = inOrder[(inOrder.length - 1) >> 1] ?? Number.NaN;
+  const upper = inOrder[inOrder.length >> 1] ?? Number.NaN;
   return lower === upper ? upper : (lower + upper) / 2;
 }

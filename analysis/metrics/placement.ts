@@ -1,6 +1,6 @@
-import type { MemberPlace } from "../../schema/member-places.ts";
-import type { PodRecord } from "../../schema/member-pods.ts";
-import { declaredZones } from "../../schema/placement.ts";
+import type { PodRecord } from "../../schema/network/member-pods.ts";
+import { declaredZones } from "../../schema/placement/declared-zones.ts";
+import type { MemberPlace } from "../../schema/placement/zones.ts";
 import type { RunData } from "../results/read.ts";
 
 /** A pod of the network with its place. `ordinal` is null for a pod that is not a member, such as a bootnode. */

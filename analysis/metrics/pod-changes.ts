@@ -1,7 +1,7 @@
-import { podChanges } from "../../schema/pod-changes.ts";
-import type { ConductorResult, Environment } from "../../schema/results.ts";
-import { twinPods } from "../../schema/run.ts";
-import type { ObjectiveResult, PodChange } from "../../schema/summary.ts";
+import { podChanges } from "../../schema/results/pod-changes.ts";
+import type { ConductorResult, Environment } from "../../schema/results/run-files.ts";
+import type { ObjectiveResult, PodChange } from "../../schema/results/summary.ts";
+import { twinPods } from "../../schema/run/spec.ts";
 import type { MeasuredRun, Protocol } from "../measured-run.ts";
 import { plural } from "../report/format.ts";
 

@@ -32,7 +32,8 @@ export function sortedBy<Row>(rows: Rows<Row>, numberOf: (row: Row) => number): 
 
 /** Of rows in order of intended time, those that were due at an instant or later. */
 export function dueFrom<Row extends { readonly intendedMs: number }>(rows: Rows<Row>, fromMs: number): Rows<Row> {
-  let [first, end] = [0, rows.length];
+  let first = 0;
+  let end = rows.length;
   while (first < end) {
     const middle = (first + end) >>> 1;
     if ((rows.at(middle)?.intendedMs ?? fromMs) < fromMs) first = middle + 1;

@@ -1,14 +1,14 @@
-import { logMetric } from "../../schema/log-lines.ts";
-import { parseMetric } from "../../schema/metrics.ts";
+import { logMetric } from "../../schema/logs/member-logs.ts";
+import { parseMetric } from "../../schema/objectives/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { MeasuredRun, WholeRun } from "../measured-run.ts";
 import { eachOperation, type LoggedOperation } from "../results/events.ts";
-import { expressionMetrics } from "./expressions.ts";
 import { percentilesMs } from "./histogram.ts";
-import type { OperationTotals } from "./merge.ts";
-import { ownMetrics } from "./own.ts";
+import type { OperationTotals } from "./merge-workers.ts";
 import { unexpectedExits } from "./pod-changes.ts";
+import { expressionMetrics } from "./promql.ts";
 import { stageMetrics } from "./stages.ts";
+import { ownMetrics } from "./system-metrics.ts";
 
 /** Metrics by name, in the unit of their kind (ms, 1/s, ratio, count); one without a value is absent. */
 export type Metrics = Readonly<Record<string, number>>;
@@ -29,7 +29,7 @@ interface RunMetric {
   readonly whyEmpty?: (run: MeasuredRun) => string | undefined;
 }
 
-/** Metrics of the whole run by the names of schema/metrics.ts, but for ratios of operations, which {@link metricsOf} counts. */
+/** Metrics of the whole run by the names of schema/objectives/metrics.ts, but for ratios of operations, which {@link metricsOf} counts. */
 const runMetrics: Readonly<Record<string, RunMetric>> = {
   restarts: {
     value: (run) =>
@@ -80,7 +80,7 @@ function explained(name: string, { checked, experiment }: WholeRun): string | un
 }
 
 /**
- * Every metric of schema/metrics.ts that this run measured; infinite where it was worse than could be measured. Failed
+ * Every metric of schema/objectives/metrics.ts that this run measured; infinite where it was worse than could be measured. Failed
  * operations rank behind all others, so a latency percentile that falls among them is infinite.
  */
 export function metricsOf(run: MeasuredRun, checked: WholeRun["checked"]): Metrics {

@@ -1,9 +1,9 @@
-import { faultTraits } from "../../schema/faults.ts";
-import { type Evaluation, evaluationMs, scrapeTimeoutMs } from "../../schema/observed.ts";
-import { podChanges } from "../../schema/pod-changes.ts";
-import type { Stretch } from "../../schema/schedule.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import { podChanges } from "../../schema/results/pod-changes.ts";
+import { type Evaluation, evaluationMs, scrapeTimeoutMs } from "../../schema/results/telemetry-files.ts";
+import type { Stretch } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
-import { endOfRun, isBetween } from "./expressions.ts";
+import { endOfRun, isBetween } from "./promql.ts";
 
 type Input = Evaluation["inputs"][number];
 type Member = Input["members"][number];

@@ -1,9 +1,9 @@
-import { quantiles } from "../../schema/judged-operations.ts";
-import { type Metric, parseMetric } from "../../schema/metrics.ts";
-import { lengthOf } from "../../schema/schedule.ts";
+import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";
+import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import { lengthOf } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
-import { isWithin, measuredOperations, stagesCalled } from "./measured.ts";
+import { isWithin, measuredOperations, stagesCalled } from "./measured-operations.ts";
 import { Numbers, nearestRank } from "./numbers.ts";
 
 /** The metrics that objectives judge in some stages of the load; infinite where too many operations failed. */

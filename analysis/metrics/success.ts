@@ -1,5 +1,5 @@
-import type { Objective } from "../../schema/objectives.ts";
-import type { ObjectiveResult } from "../../schema/summary.ts";
+import type { Objective } from "../../schema/objectives/objectives.ts";
+import type { ObjectiveResult } from "../../schema/results/summary.ts";
 import { formatRatio } from "../report/format.ts";
 
 /** A run passes only when at least this share of each operation succeeds, unless an objective takes less. */

@@ -1,5 +1,5 @@
-import { faultTraits } from "../../schema/faults.ts";
-import type { ObjectiveResult, Reason, Summary } from "../../schema/summary.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import type { ObjectiveResult, Reason, Summary } from "../../schema/results/summary.ts";
 import { isCountExceeded } from "../objectives.ts";
 import { lowerFirst } from "./format.ts";
 import { firstViolation, repeats } from "./requirements.ts";

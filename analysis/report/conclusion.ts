@@ -1,4 +1,4 @@
-import type { Summary } from "../../schema/summary.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import { mainReason } from "./advice.ts";
 import { formatBounds, formatRatio, lowerFirst, plural } from "./format.ts";
 import { firstViolation, measuredValue } from "./requirements.ts";

@@ -1,4 +1,4 @@
-import type { Summary } from "../../schema/summary.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import { formatCount } from "./format.ts";
 
 /** One group of failures of an operation. Its texts come from the network, so renderers must escape them. */

@@ -1,7 +1,7 @@
-import { faultTraits, type storedParameters } from "../../schema/faults.ts";
-import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links.ts";
-import type { FaultEvidence } from "../../schema/run.ts";
-import type { LinkOutcome, Summary } from "../../schema/summary.ts";
+import { faultTraits, type storedParameters } from "../../schema/faults/faults.ts";
+import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links/links.ts";
+import type { LinkOutcome, Summary } from "../../schema/results/summary.ts";
+import type { FaultEvidence } from "../../schema/run/spec.ts";
 import { aspects, linkTolerances } from "../metrics/link-aspects.ts";
 import { formatBits, formatMs, formatRange, formatRatio, plural } from "./format.ts";
 

@@ -1,9 +1,9 @@
-import { linksOf } from "../../schema/link-set.ts";
-import type { LinkChoice, LinkEnd } from "../../schema/links.ts";
-import type { MetricKind, PercentileName } from "../../schema/metric-names.ts";
-import { isPlace, type Ordinals, placeText } from "../../schema/places.ts";
-import type { FaultEvidence } from "../../schema/run.ts";
-import type { Summary } from "../../schema/summary.ts";
+import { linksOf } from "../../schema/links/link-set.ts";
+import type { LinkChoice, LinkEnd } from "../../schema/links/links.ts";
+import type { MetricKind, PercentileName } from "../../schema/objectives/metric-names.ts";
+import { isPlace, type Ordinals, placeText } from "../../schema/placement/zones.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import type { FaultEvidence } from "../../schema/run/spec.ts";
 
 /** By their decimals: making one takes longer than all that is done with it in a page. */
 const numberFormats = new Map<number, Intl.NumberFormat>();

@@ -1,7 +1,7 @@
-import type { PropertyResult, Summary } from "../../schema/summary.ts";
+import type { PropertyResult, Summary } from "../../schema/results/summary.ts";
 import { conclusion } from "./conclusion.ts";
 import { formatBounds, sentence } from "./format.ts";
-import { type Html, html, nothing } from "./html.ts";
+import { type Html, html, nothing } from "./html/markup.ts";
 import { distinctObjectives, isBroken, measuredValue } from "./requirements.ts";
 import { table } from "./terminal.ts";
 

@@ -1,9 +1,9 @@
-import type { Summary, TextTable } from "../../schema/summary.ts";
+import type { Summary, TextTable } from "../../schema/results/summary.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
 import { conclusion } from "./conclusion.ts";
-import { faultStories } from "./fault-story.ts";
+import { faultStories } from "./fault-narrative.ts";
 import { plural, sentence } from "./format.ts";
-import { figureText, headline, keyFigures, originOf } from "./opening.ts";
+import { figureText, headline, keyFigures, originOf } from "./headline.ts";
 import { firstViolation } from "./requirements.ts";
 import {
   checkerText,

@@ -1,7 +1,7 @@
 import type { MemberRow } from "../metrics/members.ts";
 import { median } from "../metrics/numbers.ts";
 import { formatCount, formatMs, plural } from "./format.ts";
-import { type Html, html, nothing } from "./html.ts";
+import { type Html, html, nothing } from "./html/markup.ts";
 
 const mostNamed = 5;
 /** A member is slow if its median latency is this many times that of the typical member. */
@@ -12,7 +12,8 @@ export function outliers(all: readonly MemberRow[]): Html {
   const members = all.filter(({ ordinal }) => ordinal >= 0);
   const latencies = members.flatMap(({ p50Ms }) => p50Ms ?? []);
   if (latencies.length === 0) return nothing;
-  const [usualMs, usualCount] = [median(latencies), median(members.map(({ count }) => count))];
+  const usualMs = median(latencies);
+  const usualCount = median(members.map(({ count }) => count));
   const line = (title: string, some: readonly MemberRow[], figure: (member: MemberRow) => string): Html => {
     const named = some.slice(0, mostNamed).map((member) => `${member.pod} (${figure(member)})`);
     const more = some.length > mostNamed ? ` and ${formatCount(some.length - mostNamed)} more` : "";

@@ -1,6 +1,6 @@
-import type { CheckerResult, ObjectiveResult, PropertyResult, Summary } from "../../schema/summary.ts";
+import type { CheckerResult, ObjectiveResult, PropertyResult, Summary } from "../../schema/results/summary.ts";
 import { formatBounds, formatMetric } from "./format.ts";
-import type { Result } from "./html.ts";
+import type { Result } from "./html/markup.ts";
 
 /** A property or an objective, as one row under the conclusion. */
 export interface Requirement {

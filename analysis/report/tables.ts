@@ -1,6 +1,6 @@
-import { isOnLinks } from "../../schema/link-set.ts";
-import { endOfFault } from "../../schema/run.ts";
-import type { CheckerResult, Summary, TextTable } from "../../schema/summary.ts";
+import { isOnLinks } from "../../schema/links/link-set.ts";
+import type { CheckerResult, Summary, TextTable } from "../../schema/results/summary.ts";
+import { endOfFault } from "../../schema/run/spec.ts";
 import { faultText, hasNewLeader, heightText, proofOf } from "./fault-text.ts";
 import {
   disturbedText,
@@ -15,7 +15,7 @@ import {
   recoveryText,
   sentence,
 } from "./format.ts";
-import type { Result } from "./html.ts";
+import type { Result } from "./html/markup.ts";
 import { firstViolation, requirementsOf } from "./requirements.ts";
 
 /** A table that the report, the terminal and Markdown have in common. */

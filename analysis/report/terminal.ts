@@ -1,11 +1,11 @@
 import { stripVTControlCharacters, styleText } from "node:util";
-import type { Reason, Summary, TextTable, Verdict } from "../../schema/summary.ts";
+import type { Reason, Summary, TextTable, Verdict } from "../../schema/results/summary.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
 import { conclusion } from "./conclusion.ts";
 import { failureRows } from "./failures.ts";
-import { faultStories } from "./fault-story.ts";
+import { faultStories } from "./fault-narrative.ts";
 import { plural } from "./format.ts";
-import { signs } from "./html.ts";
+import { signs } from "./html/markup.ts";
 import { firstViolation, type Requirement, requirementsOf } from "./requirements.ts";
 import { checkerText, faultsTable, operationsTable, otherProofs, type SummaryTable } from "./tables.ts";
 

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { sha256Of } from "../../schema/file-digest.ts";
+import { sha256Of } from "../../schema/files/file-digest.ts";
 
 /** Has the SHA-256 of a run's parquet files, as `sha256sum` writes them. A damaged one may still be read, with other values. */
 export const checksumFile = "tables.sha256";

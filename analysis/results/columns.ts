@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { parquetMetadata } from "hyparquet";
-import { readColumn } from "./pages.ts";
+import { readColumn } from "./parquet-pages.ts";
 
 /** A column of a parquet file as its contract has it. */
 interface Column {

@@ -1,4 +1,4 @@
-import { eventColumns } from "../../schema/results.ts";
+import { eventColumns } from "../../schema/results/run-files.ts";
 import { type Integers, readTable } from "./columns.ts";
 
 /** Events of one worker by column; row `i` is one operation. Times are µs since 1970 on the conductor's clock. */

@@ -2,10 +2,10 @@ import { createReadStream } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { messageOf } from "../../schema/errors.ts";
-import { type LogLine, logFile, logLineSchema } from "../../schema/log-lines.ts";
-import { lineMatcher, visibleText } from "../../schema/log-text.ts";
-import { otherReadings, type Reading } from "../../schema/pattern-dialects.ts";
-import { withTimeLimit } from "../../schema/patterns.ts";
+import { withTimeLimit } from "../../schema/expressions/regex.ts";
+import { otherReadings, type Reading } from "../../schema/expressions/regex-dialects.ts";
+import { lineMatcher, visibleText } from "../../schema/logs/line-matcher.ts";
+import { type LogLine, logFile, logLineSchema } from "../../schema/logs/member-logs.ts";
 
 /** The lines that a pattern matches. */
 export interface MatchingLines {

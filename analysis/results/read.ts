@@ -5,9 +5,8 @@ import { builtInCheckers } from "../../checkers/index.ts";
 import { InputError, messageOf, refusal } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { parseExperiment } from "../../schema/load.ts";
-import { type LogLine, logFile } from "../../schema/log-lines.ts";
-import { type MetricsFile, metricsFileSchema, metricsVersion } from "../../schema/observed.ts";
-import { crashReport } from "../../schema/restart-loops.ts";
+import { type LogLine, logFile } from "../../schema/logs/member-logs.ts";
+import { crashReport } from "../../schema/logs/restart-loops.ts";
 import {
   type ConductorResult,
   conductorResultSchema,
@@ -18,15 +17,16 @@ import {
   type WorkerResult,
   workerResultSchema,
   workerResultVersion,
-} from "../../schema/results.ts";
-import { type RunSpec, runSpecSchema, runSpecVersion, twinPods } from "../../schema/run.ts";
-import type { Reason } from "../../schema/summary.ts";
+} from "../../schema/results/run-files.ts";
+import type { Reason } from "../../schema/results/summary.ts";
+import { type MetricsFile, metricsFileSchema, metricsVersion } from "../../schema/results/telemetry-files.ts";
+import { type RunSpec, runSpecSchema, runSpecVersion, twinPods } from "../../schema/run/spec.ts";
 import { reasons } from "../checks/reasons.ts";
 import { addEncoded, emptyHistogram } from "../metrics/histogram.ts";
 import { requireUnchanged } from "./checksums.ts";
 import { type EventTable, readEvents } from "./events.ts";
 import { type MatchingLines, matchingLines } from "./log-lines.ts";
-import { withoutOlderCommands, withoutOlderFields } from "./older.ts";
+import { withoutOlderCommands, withoutOlderFields } from "./older-formats.ts";
 
 /** The results of one worker, checked. */
 export interface WorkerData {
@@ -133,7 +133,7 @@ export async function measureStartMs(folder: string): Promise<number> {
 }
 
 /**
- * Reads a run folder (layout in schema/results.ts) strictly. Damaged, missing or foreign files become reasons, never
+ * Reads a run folder (layout in schema/results/run-files.ts) strictly. Damaged, missing or foreign files become reasons, never
  * exceptions and never partial data: a worker is in `workers` only when its document, every histogram in it and its
  * event log are whole.
  *
@@ -259,7 +259,10 @@ function brokenHistogram(operation: OperationResult): string | undefined {
   const { latency, successLatency, serviceTime, times, intervals } = operation;
   const seconds = intervals.map((interval, index) => [`intervals.${index}.latency`, interval.latency]);
   const named: Readonly<Record<string, string>> = {
-    ...{ latency, successLatency, serviceTime, ...times },
+    latency,
+    successLatency,
+    serviceTime,
+    ...times,
     ...Object.fromEntries(seconds),
   };
   const all = emptyHistogram();

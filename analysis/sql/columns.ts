@@ -1,5 +1,5 @@
 import { builtInCheckers } from "../../checkers/index.ts";
-import { eventColumns } from "../../schema/results.ts";
+import { eventColumns } from "../../schema/results/run-files.ts";
 import { systems } from "../../schema/systems/index.ts";
 import type { ResultTable } from "../../schema/systems/system.ts";
 

@@ -2,11 +2,11 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type DuckDBConnection, DuckDBInstance, type DuckDBValue, StatementType } from "@duckdb/node-api";
 import { InputError, messageOf, refusal } from "../../schema/errors.ts";
-import { linksOf } from "../../schema/link-set.ts";
-import { plainLink } from "../../schema/links.ts";
-import { eventColumns, type WorkerResult } from "../../schema/results.ts";
+import { linksOf } from "../../schema/links/link-set.ts";
+import { plainLink } from "../../schema/links/links.ts";
+import { eventColumns, type WorkerResult } from "../../schema/results/run-files.ts";
 import { clockDriftMs } from "../checks/clock.ts";
-import { failedOf } from "../metrics/merge.ts";
+import { failedOf } from "../metrics/merge-workers.ts";
 import { placementOf } from "../metrics/placement.ts";
 import { type RunData, readRun } from "../results/read.ts";
 import { sqlTables, systemTables } from "./columns.ts";
@@ -166,54 +166,91 @@ function runRow({ spec, conductor }: WholeData): Cell[] {
   const after = (ms: number): number | null => (startAtMs === null ? null : usOf(startAtMs + ms));
   const { warmupMs, measureMs } = spec.phases;
   return [
-    ...[spec.run, spec.experiment, spec.system, spec.seed, spec.workers, spec.arrival.kind],
-    ...[after(0), after(warmupMs), after(warmupMs + measureMs)],
+    spec.run,
+    spec.experiment,
+    spec.system,
+    spec.seed,
+    spec.workers,
+    spec.arrival.kind,
+    after(0),
+    after(warmupMs),
+    after(warmupMs + measureMs),
   ];
 }
 
 function workerRow(run: string, result: WorkerResult): Cell[] {
   const { worker, pod, node, clock, health, durability } = result;
   return [
-    ...[run, worker, pod, node, clock.offsetMs, clock.roundTripMs, clockDriftMs(result)],
-    ...[health.eventLoopDelayMs.p99, health.latenessMs.p99],
-    ...[health.cpu?.usedSeconds ?? null, health.cpu?.throttledSeconds ?? null, health.cpu?.limitCores ?? null],
-    ...[health.maxInFlight, durability?.lost ?? null, durability?.missing ?? null],
+    run,
+    worker,
+    pod,
+    node,
+    clock.offsetMs,
+    clock.roundTripMs,
+    clockDriftMs(result),
+    health.eventLoopDelayMs.p99,
+    health.latenessMs.p99,
+    health.cpu?.usedSeconds ?? null,
+    health.cpu?.throttledSeconds ?? null,
+    health.cpu?.limitCores ?? null,
+    health.maxInFlight,
+    durability?.lost ?? null,
+    durability?.missing ?? null,
   ];
 }
 
 function operationRows({ spec, workers }: WholeData): Cell[][] {
   return workers.flatMap(({ index, result }) =>
     Object.entries(result.operations).map(([name, operation]) => [
-      ...[spec.run, index, name, operation.offered, operation.sent],
-      ...[operation.succeeded, failedOf(operation), operation.dropped],
+      spec.run,
+      index,
+      name,
+      operation.offered,
+      operation.sent,
+      operation.succeeded,
+      failedOf(operation),
+      operation.dropped,
     ]),
   );
 }
 
 function faultRows({ spec, conductor }: WholeData): Cell[][] {
   return conductor.faults.flatMap((fault) => {
-    const common = [
-      ...[spec.run, fault.index, fault.kind],
-      ...[usOf(fault.plannedAtMs), usOf(fault.actedAtMs), fault.applied],
-    ];
+    const common = [spec.run, fault.index, fault.kind, usOf(fault.plannedAtMs), usOf(fault.actedAtMs), fault.applied];
     const onLinks = [linksOf(fault)?.size ?? null, usOf(fault.healedAtMs ?? null)];
     return fault.members.length === 0
       ? [[...common, null, null, null, null, null, ...onLinks]]
       : fault.members.map(({ pod, ordinal, role, goneAtMs, readyAtMs }) => [
-          ...[...common, pod, ordinal, role, usOf(goneAtMs), usOf(readyAtMs), ...onLinks],
+          ...common,
+          pod,
+          ordinal,
+          role,
+          usOf(goneAtMs),
+          usOf(readyAtMs),
+          ...onLinks,
         ]);
   });
 }
 
 const placementRows = (run: WholeData): Cell[][] =>
   placementOf(run).map(({ pod, ordinal, node, zone, seenAtMs, goneAtMs }) => [
-    ...[run.spec.run, pod, ordinal, node, zone, usOf(seenAtMs), usOf(goneAtMs)],
+    run.spec.run,
+    pod,
+    ordinal,
+    node,
+    zone,
+    usOf(seenAtMs),
+    usOf(goneAtMs),
   ]);
 
 const seriesRows = ({ spec, observed }: WholeData): Cell[][] =>
   (observed?.series ?? []).flatMap(({ name, labels, points }) =>
     points.map(([atMs, value]) => [
-      ...[spec.run, name, JSON.stringify(labels), labels.pod ?? null, usOf(atMs)],
+      spec.run,
+      name,
+      JSON.stringify(labels),
+      labels.pod ?? null,
+      usOf(atMs),
       typeof value === "number" ? value : value.replace("Inf", "Infinity"), // as DuckDB reads it
     ]),
   );
@@ -223,10 +260,27 @@ function linkRows({ spec, conductor }: WholeData): Cell[][] {
     links.map(({ from, to, shape, sent, received, duplicates, delayMs, bitsPerSecond }) => {
       const asked = shape ?? plainLink;
       return [
-        ...[spec.run, usOf(fromAtMs), usOf(toAtMs), faults.join(), from, to, shape !== undefined],
-        ...[asked.cut, asked.delayMs, asked.jitterMs, asked.loss, asked.duplicate, asked.reorder, asked.bitsPerSecond],
-        ...[sent, received, duplicates],
-        ...[delayMs?.p5 ?? null, delayMs?.p50 ?? null, delayMs?.p95 ?? null, bitsPerSecond],
+        spec.run,
+        usOf(fromAtMs),
+        usOf(toAtMs),
+        faults.join(),
+        from,
+        to,
+        shape !== undefined,
+        asked.cut,
+        asked.delayMs,
+        asked.jitterMs,
+        asked.loss,
+        asked.duplicate,
+        asked.reorder,
+        asked.bitsPerSecond,
+        sent,
+        received,
+        duplicates,
+        delayMs?.p5 ?? null,
+        delayMs?.p50 ?? null,
+        delayMs?.p95 ?? null,
+        bitsPerSecond,
       ];
     }),
   );

@@ -1,6 +1,6 @@
 import { builtInCheckers } from "../../checkers/index.ts";
-import { metricTexts } from "../../schema/metrics.ts";
-import { eventColumns } from "../../schema/results.ts";
+import { metricTexts } from "../../schema/objectives/metrics.ts";
+import { eventColumns } from "../../schema/results/run-files.ts";
 import { table } from "../report/markdown.ts";
 import { type DescribedColumn, sqlTables } from "./columns.ts";
 import { namedQueries } from "./queries.ts";

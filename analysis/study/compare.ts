@@ -1,6 +1,6 @@
-import type { Comparison, MetricComparison, RunRecord } from "../../schema/comparison.ts";
 import { InputError } from "../../schema/errors.ts";
-import type { MetricKind } from "../../schema/metric-names.ts";
+import type { MetricKind } from "../../schema/objectives/metric-names.ts";
+import type { Comparison, MetricComparison, RunRecord } from "../../schema/results/comparison.ts";
 import { isAt, type StudyRecord, settingsText } from "../../schema/study/record.ts";
 import { parseDuration, parseRate } from "../../schema/units.ts";
 import {
@@ -10,7 +10,7 @@ import {
   requireComparable,
   type Side,
 } from "../compare/compare.ts";
-import { type Group, groupsOf, type Limit } from "./words.ts";
+import { type Group, groupsOf, type Limit } from "./outcome.ts";
 
 /**
  * Compares two studies: each run with those of the other study at the same settings, all metrics over all settings together.
@@ -32,7 +32,8 @@ export function compareStudies(
     const rule = "these studies have no settings in common.";
     throw new InputError([{ path: candidate.study, rule, fix: "Compare two studies of the same file." }]);
   }
-  const [own, others] = [common.map(({ group }) => group), common.map(({ other }) => other)];
+  const own = common.map(({ group }) => group);
+  const others = common.map(({ other }) => other);
   const sides = [sideOf(baseline, own), sideOf(candidate, others)] as const;
   if (searched[0] !== undefined) return compareLimits(sides, common, searched[0], kindOf(baseline.find?.from ?? ""));
   for (const { group, other } of common) requireComparable([...recordsOf(group), ...recordsOf(other)], options.allow);
@@ -91,7 +92,12 @@ function compareRanges(
   const middle = ({ low, high }: Limit): number => Math.sqrt(low * high);
   const spread = (limit: Limit, runs: number) => ({ runs, median: middle(limit), min: limit.low, max: limit.high });
   return {
-    ...{ better: "higher", scale: "relative", cliffs_delta: 0, p: 1, p_corrected: 1, more_runs: null },
+    better: "higher",
+    scale: "relative",
+    cliffs_delta: 0,
+    p: 1,
+    p_corrected: 1,
+    more_runs: null,
     finding,
     why: isOpen
       ? "a search has not ended"

@@ -1,3 +1,4 @@
+import type { ObjectiveResult } from "../../schema/results/summary.ts";
 import { numbersOf } from "../../schema/study/quantities.ts";
 import {
   combinationsOf,
@@ -7,14 +8,13 @@ import {
   type StudyRun,
   settingsText,
 } from "../../schema/study/record.ts";
-import type { ObjectiveResult } from "../../schema/summary.ts";
 import type { Measure } from "../compare/metrics.ts";
 import { median } from "../metrics/numbers.ts";
-import { type Axis, type Chart, figure, keysOf, panel, type Series } from "../report/chart.ts";
-import { legend } from "../report/drawing.ts";
+import { type Axis, type Chart, figure, keysOf, panel, type Series } from "../report/charts/line-chart.ts";
+import { legend } from "../report/charts/svg.ts";
 import { formatMetric, plural } from "../report/format.ts";
-import { type Html, html, nothing } from "../report/html.ts";
-import { groupsOf, shownSettings, valueText } from "./words.ts";
+import { type Html, html, nothing } from "../report/html/markup.ts";
+import { groupsOf, shownSettings, valueText } from "./outcome.ts";
 
 /** A metric against each field that varies: a chart for every combination of the others, all with the same axes. */
 export function metricFigures(record: StudyRecord, measure: Measure): Html {
@@ -117,7 +117,8 @@ function xAxis(
   const isSearched = find?.most === field;
   const texts = isSearched ? [...new Set(runs.flatMap(({ settings }) => settings[field] ?? []))] : (vary[field] ?? []);
   const numbers = isSearched ? texts.map(Number.parseFloat) : (numbersOf(texts) ?? texts.map((_, index) => index + 1));
-  const [low, high] = [Math.min(...numbers), Math.max(...numbers)];
+  const low = Math.min(...numbers);
+  const high = Math.max(...numbers);
   if (texts.length < 2) return undefined;
   const unit = /\D*$/.exec(texts[0] ?? "")?.[0] ?? "";
   const log = low > 0 && high / low >= logFrom;

@@ -2,8 +2,8 @@ import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import type { Measure } from "../compare/metrics.ts";
 import { median } from "../metrics/numbers.ts";
 import { formatMetric } from "../report/format.ts";
+import { brokeText, confidenceText, groupsOf, valueText } from "./outcome.ts";
 import { valuesOf } from "./shown-metrics.ts";
-import { brokeText, confidenceText, groupsOf, valueText } from "./words.ts";
 
 /** A table with a row for each combination, for the page and for Markdown. */
 export function groupTable<Runs>(
@@ -37,6 +37,7 @@ export function spreadText(runs: readonly StudyRun[], measure: Measure): string 
   const values = valuesOf(runs, measure);
   if (values.length === 0) return "none";
   const format = (value: number): string => formatMetric(measure.kind, value);
-  const [low, high] = [format(Math.min(...values)), format(Math.max(...values))];
+  const low = format(Math.min(...values));
+  const high = format(Math.max(...values));
   return low === high ? low : `${format(median(values))} (${low} to ${high})`;
 }

@@ -1,16 +1,16 @@
+import type { Summary } from "../../schema/results/summary.ts";
 import { failuresOf, type StudyRecord, type StudyRun } from "../../schema/study/record.ts";
-import type { Summary } from "../../schema/summary.ts";
-import { searchSections } from "../break/page.ts";
 import type { Measure } from "../compare/metrics.ts";
-import { document, type Section } from "../report/document.ts";
+import { searchSections } from "../fault-search/report-sections.ts";
 import { formatMetric, plural } from "../report/format.ts";
-import { type Html, html, nothing, table } from "../report/html.ts";
-import { headline } from "../report/opening.ts";
+import { headline } from "../report/headline.ts";
+import { document, type Section } from "../report/html/document.ts";
+import { type Html, html, nothing, table } from "../report/html/markup.ts";
 import { metricFigures } from "./figures.ts";
 import { pathToRuns } from "./folders.ts";
 import { groupTable } from "./groups.ts";
+import { leadOf, type StudyOutcome, shownSettings, studyOutcome, valueText } from "./outcome.ts";
 import { changingMeasures } from "./shown-metrics.ts";
-import { leadOf, type StudyOutcome, shownSettings, studyOutcome, valueText } from "./words.ts";
 
 const outcomeClass: Readonly<Record<StudyOutcome, string>> = {
   pass: "pass",

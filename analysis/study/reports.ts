@@ -1,19 +1,19 @@
 import { join } from "node:path";
 import { parquetWriteFile } from "hyparquet-writer";
+import type { Summary } from "../../schema/results/summary.ts";
 import { numbersOf } from "../../schema/study/quantities.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
-import type { Summary } from "../../schema/summary.ts";
-import { ruledOutText, triedFaults } from "../break/tried.ts";
-import { shareText, wordsOf } from "../break/words.ts";
-import { readSummary } from "../earlier-summary.ts";
+import { ruledOutText, triedFaults } from "../fault-search/coverage.ts";
+import { shareText, wordsOf } from "../fault-search/text.ts";
 import { csvRow } from "../report/csv.ts";
 import { inline, table } from "../report/markdown.ts";
+import { readSummary } from "../stored-summary.ts";
 import { writeAtomically } from "../write-atomically.ts";
 import { pathToRuns, studyTableFile } from "./folders.ts";
 import { groupTable } from "./groups.ts";
+import { countText, leadOf, studyOutcome } from "./outcome.ts";
 import { renderStudy } from "./page.ts";
 import { changingMeasures } from "./shown-metrics.ts";
-import { countText, leadOf, studyOutcome } from "./words.ts";
 
 /** Writes `study.html`, `study.md`, `runs.csv` and `runs.parquet` into a study's folder, replacing earlier ones. */
 export async function writeStudyReports(folder: string, record: StudyRecord): Promise<void> {

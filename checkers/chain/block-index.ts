@@ -1,4 +1,4 @@
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Block } from "../../workloads/core/connector.ts";
 import { normalized } from "./transaction-watch.ts";
 

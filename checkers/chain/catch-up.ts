@@ -1,5 +1,5 @@
 import { formatMs, formatTenths, plural } from "../../analysis/report/format.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { pollEveryMs } from "./checker.ts";
 import { heightTable } from "./height-table.ts";
 import type { Sighting, Timeline } from "./heights.ts";

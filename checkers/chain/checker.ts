@@ -1,5 +1,5 @@
-import { anyPercentile, splitMetric } from "../../schema/metric-names.ts";
-import type { MeasuredSystem } from "../../schema/metrics.ts";
+import { anyPercentile, splitMetric } from "../../schema/objectives/metric-names.ts";
+import type { MeasuredSystem } from "../../schema/objectives/metrics.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import type { Observed } from "./read.ts";
 import { chainTables } from "./tables.ts";

@@ -1,5 +1,5 @@
 import { formatCount, formatTenths, plural } from "../../analysis/report/format.ts";
-import { endOfFault, startOfFault } from "../../schema/run.ts";
+import { endOfFault, startOfFault } from "../../schema/run/spec.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
 import type { Timeline } from "./heights.ts";

@@ -1,4 +1,4 @@
-import type { TextTable } from "../../schema/summary.ts";
+import type { TextTable } from "../../schema/results/summary.ts";
 import type { Timeline } from "./heights.ts";
 import { type ChainRun, timeOf } from "./run.ts";
 

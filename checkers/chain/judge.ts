@@ -1,9 +1,9 @@
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/machine.ts";
 import { formatCount, formatMs, formatTenths } from "../../analysis/report/format.ts";
-import { splitMetric } from "../../schema/metric-names.ts";
-import type { TextTable } from "../../schema/summary.ts";
+import { honestMembers, isTwin } from "../../schema/network/validators.ts";
+import { splitMetric } from "../../schema/objectives/metric-names.ts";
+import type { TextTable } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { honestMembers, isTwin } from "../../schema/validators.ts";
 import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import { judgeAgreement } from "./agreement.ts";
 import { judgeCatchUp, type MemberProgress, progressOf } from "./catch-up.ts";

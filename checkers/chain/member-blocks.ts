@@ -1,5 +1,5 @@
 import { messageOf } from "../../schema/errors.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Clock } from "../../workloads/core/clock.ts";
 import { type Block, type BlockReader, NoBlock } from "../../workloads/core/connector.ts";
 import type { BlockIndex } from "./block-index.ts";

@@ -1,5 +1,5 @@
 import { messageOf } from "../../schema/errors.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import { UnreadableAnswer } from "../../workloads/core/connector.ts";
 import { GapProofs } from "./gap-proofs.ts";

@@ -1,4 +1,4 @@
-import { honestMembers, isTwin } from "../../schema/validators.ts";
+import { honestMembers, isTwin } from "../../schema/network/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { DriverWorker } from "../checker.ts";
 import { BlockIndex } from "./block-index.ts";

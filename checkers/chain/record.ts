@@ -1,4 +1,4 @@
-import type { RunSpec } from "../../schema/run.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { BlockReader } from "../../workloads/core/connector.ts";
 import type { BuiltInRecorder, DriverWorker } from "../checker.ts";

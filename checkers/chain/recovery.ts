@@ -1,6 +1,6 @@
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../analysis/report/format.ts";
-import { endOfFault } from "../../schema/run.ts";
+import { endOfFault } from "../../schema/run/spec.ts";
 import { heightTable } from "./height-table.ts";
 import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";
 import type { TransactionLookup } from "./transaction-lookup.ts";

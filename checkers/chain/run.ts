@@ -1,6 +1,6 @@
 import { formatCount, formatTenths } from "../../analysis/report/format.ts";
-import type { RunSpec } from "../../schema/run.ts";
-import type { TextTable } from "../../schema/summary.ts";
+import type { TextTable } from "../../schema/results/summary.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import type { AnalyzedRun, Doubt, Violation } from "../checker.ts";
 import type { Peak, Timeline } from "./heights.ts";
 import type { Observed } from "./read.ts";

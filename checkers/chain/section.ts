@@ -1,10 +1,10 @@
-import { figure } from "../../analysis/report/chart.ts";
+import { heightsChart } from "../../analysis/report/charts/block-heights.ts";
+import { figure } from "../../analysis/report/charts/line-chart.ts";
 import { sentence } from "../../analysis/report/format.ts";
-import { heightsChart } from "../../analysis/report/heights.ts";
-import { type Html, html, table } from "../../analysis/report/html.ts";
-import type { RunSpec } from "../../schema/run.ts";
-import type { Summary, TextTable } from "../../schema/summary.ts";
-import { isTwin } from "../../schema/validators.ts";
+import { type Html, html, table } from "../../analysis/report/html/markup.ts";
+import { isTwin } from "../../schema/network/validators.ts";
+import type { Summary, TextTable } from "../../schema/results/summary.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { Timeline } from "./heights.ts";
 import type { ChainRun, Findings } from "./run.ts";
 

@@ -1,6 +1,6 @@
 import { nearestRank } from "../../analysis/metrics/numbers.ts";
 import { formatCount, plural, sentence } from "../../analysis/report/format.ts";
-import { quantiles } from "../../schema/judged-operations.ts";
+import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import { type ChainRun, type Findings, fixes, podOf, timeOf } from "./run.ts";
 import type { Outstanding, TransactionLookup } from "./transaction-lookup.ts";
 import { never } from "./wait.ts";

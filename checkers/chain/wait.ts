@@ -1,5 +1,5 @@
-import { isOnLinks } from "../../schema/link-set.ts";
-import type { FaultEvidence } from "../../schema/run.ts";
+import { isOnLinks } from "../../schema/links/link-set.ts";
+import type { FaultEvidence } from "../../schema/run/spec.ts";
 import type { Observed } from "./read.ts";
 import type { ChainRun } from "./run.ts";
 

@@ -54,7 +54,8 @@ export const delivery: BuiltInChecker = {
   tables: peerTables,
   objectiveProblem: ({ subject, scopes }, place, experiment, system) => {
     const drop = { [place]: null };
-    const [intervalMs, measureMs] = [intervalOf(experiment), experiment.workload.phases.measure];
+    const intervalMs = intervalOf(experiment);
+    const measureMs = experiment.workload.phases.measure;
     if (subject === "write_gap" && intervalMs >= measureMs) {
       const rule = `each peer writes every ${intervalMs} ms, so no peer writes twice in a measure phase of ${measureMs} ms.`;
       return { rule, fix: [{ "workload.parameters.interval": `${Math.floor(measureMs / 10)}ms` }, drop] };

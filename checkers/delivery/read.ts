@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { z } from "zod";
 import { requireUnchanged } from "../../analysis/results/checksums.ts";
-import { type Optional, readOptional } from "../../analysis/results/optional.ts";
+import { type Optional, readOptional } from "../../analysis/results/optional-files.ts";
 
 const ordinal = z.int();
 const pairs = z.array(z.object({ writer: ordinal, reader: ordinal, received: z.int(), p50_ms: z.number().nullable() }));

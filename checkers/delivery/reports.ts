@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { Measurements } from "../../schema/results.ts";
-import { endOfFault, type FaultEvidence, type RunSpec } from "../../schema/run.ts";
+import type { Measurements } from "../../schema/results/run-files.ts";
+import { endOfFault, type FaultEvidence, type RunSpec } from "../../schema/run/spec.ts";
 import type { Tables } from "../../workloads/core/tables.ts";
 import { delivery, mostPairedPeers } from "./checker.ts";
 import { peerTables } from "./tables.ts";
@@ -33,7 +33,10 @@ export const reportSchema = z.object({
       z.object({
         /** Null for all that went over the peer's network interfaces. */
         neighbour: z.string().nullable(),
-        ...{ fromMs: z.number(), slotMs: z.number(), sent: bytes, received: bytes },
+        fromMs: z.number(),
+        slotMs: z.number(),
+        sent: bytes,
+        received: bytes,
       }),
     )
     .default([]),
@@ -88,7 +91,8 @@ export class Reports {
     const reports = [...this.#reports.values()];
     const gaps = reports.flatMap(({ written, longestGapMs }) => (written > 1 ? (longestGapMs ?? []) : []));
     const hasWritten = this.#pairs.some(({ written }) => written > 0);
-    const [writers, peers] = [followedWriters([...this.#ordinals]).length, this.#ordinals.size];
+    const writers = followedWriters([...this.#ordinals]).length;
+    const peers = this.#ordinals.size;
     const sample = writers < peers && {
       note: `a sample: the writes of ${writers} of ${peers} peers, followed to every peer`,
     };
@@ -148,8 +152,12 @@ export class Reports {
         rows: each((peer, report) =>
           report.links.flatMap(({ neighbour, fromMs, slotMs, sent, received }) =>
             sent.map((bytes, slot) => ({
-              ...{ peer, neighbour: this.#ordinalOf(neighbour), from_time: new Date(fromMs + slot * slotMs) },
-              ...{ seconds: slotMs / 1000, sent: bytes, received: received[slot] ?? 0 },
+              peer,
+              neighbour: this.#ordinalOf(neighbour),
+              from_time: new Date(fromMs + slot * slotMs),
+              seconds: slotMs / 1000,
+              sent: bytes,
+              received: received[slot] ?? 0,
             })),
           ),
         ),
@@ -157,8 +165,11 @@ export class Reports {
       catch_ups: {
         ...catch_ups,
         rows: this.#catchUps().map(({ peer, neighbour, atMs, sentBytes, wholeBytes }) => ({
-          ...{ peer, neighbour: this.#ordinalOf(neighbour), at_time: new Date(atMs) },
-          ...{ sent: sentBytes, whole: wholeBytes },
+          peer,
+          neighbour: this.#ordinalOf(neighbour),
+          at_time: new Date(atMs),
+          sent: sentBytes,
+          whole: wholeBytes,
         })),
       },
       resyncs: { ...resyncs, rows: this.#resyncs() },
@@ -255,9 +266,13 @@ export class Reports {
       );
       const { part, of } = bytesOf(caughtUp);
       return {
-        ...{ fault: position + 1, end_time: new Date(endMs), peers: times.length },
-        ...{ p50_ms: times[Math.ceil(times.length / 2) - 1] ?? null, last_ms: times.at(-1) ?? null },
-        ...{ sent: part, whole: of },
+        fault: position + 1,
+        end_time: new Date(endMs),
+        peers: times.length,
+        p50_ms: times[Math.ceil(times.length / 2) - 1] ?? null,
+        last_ms: times.at(-1) ?? null,
+        sent: part,
+        whole: of,
       };
     });
   }

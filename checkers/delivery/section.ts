@@ -1,11 +1,11 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { timeTicks } from "../../analysis/report/chart.ts";
+import { heatMap } from "../../analysis/report/charts/lanes.ts";
+import { timeTicks } from "../../analysis/report/charts/line-chart.ts";
 import { faultText } from "../../analysis/report/fault-text.ts";
 import { formatBytes, formatMs, formatRatio, meantText, plural } from "../../analysis/report/format.ts";
-import { type Html, html, nothing, table } from "../../analysis/report/html.ts";
-import { heatMap } from "../../analysis/report/lanes.ts";
-import type { Optional } from "../../analysis/results/optional.ts";
-import type { Summary } from "../../schema/summary.ts";
+import { type Html, html, nothing, table } from "../../analysis/report/html/markup.ts";
+import type { Optional } from "../../analysis/results/optional-files.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import type { PeerTables } from "./read.ts";
 
 /** Draws the peers' measurements of each other and of their links. */

@@ -1,5 +1,5 @@
+import { writesNeeded } from "../../schema/workload/key-sample.ts";
 import type { BuiltInChecker } from "../checker.ts";
-import { writesNeeded } from "./sample-size.ts";
 
 /** Reads acknowledged writes back from every member after the load, and counts those that are gone. */
 export const durability: BuiltInChecker = {

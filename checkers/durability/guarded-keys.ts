@@ -1,7 +1,7 @@
-import { faultTraits } from "../../schema/faults.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
+import { sampledKeysOf } from "../../schema/workload/key-sample.ts";
 import type { OperationContext } from "../../workloads/core/connector.ts";
-import { sampledKeysOf } from "./sample-size.ts";
 import type { ChosenKey } from "./sampled-keys.ts";
 
 /** Writes that are sent this long before the planned time of a fault are guarded. */

@@ -1,7 +1,7 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import type { LostWrite } from "../../schema/results.ts";
+import { honestMembers } from "../../schema/network/validators.ts";
+import type { LostWrite } from "../../schema/results/run-files.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { honestMembers } from "../../schema/validators.ts";
 import type { BuiltInJudgement, Violation } from "../checker.ts";
 import { causeTexts, lossText, lostWriteCells, lostWriteHeads, shownLossText, writesText } from "./text.ts";
 import { durabilityOf } from "./totals.ts";

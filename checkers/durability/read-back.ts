@@ -1,5 +1,5 @@
-import type { WorkerResult } from "../../schema/results.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { WorkerResult } from "../../schema/results/run-files.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { type Connector, overruled } from "../../workloads/core/connector.ts";
 import { type Random, shuffled } from "../../workloads/core/random.ts";
 import { isOfEarlierRun } from "../../workloads/core/values.ts";

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
-import type { WorkerResult } from "../../schema/results.ts";
-import { readBackLimitMs } from "../../schema/time-limits.ts";
-import { honestMembers } from "../../schema/validators.ts";
+import { honestMembers } from "../../schema/network/validators.ts";
+import type { WorkerResult } from "../../schema/results/run-files.ts";
+import { readBackLimitMs } from "../../schema/run/time-limits.ts";
 import { seededRandom } from "../../workloads/core/random.ts";
 import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
 import { checkDurability, readerOf } from "./read-back.ts";

@@ -1,6 +1,6 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { type EventTable, effectOf } from "../../analysis/results/events.ts";
-import { faultTraits } from "../../schema/faults.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
 
 /**
  * Counts the keys that can reveal whether a fault lost writes. All other keys were overwritten after the fault and before anything
@@ -35,7 +35,8 @@ function countKeys({ accesses, rows, sentUs, completedUs }: EventTable, atUs: nu
   const overwritten = new Float64Array(accesses.keys.length).fill(Number.POSITIVE_INFINITY);
   for (let row = 0; row < rows; row += 1) {
     const key = accesses.key[row] ?? -1;
-    const [sent = 0, completed = 0] = [sentUs[row], completedUs[row]];
+    const sent = sentUs[row] ?? 0;
+    const completed = completedUs[row] ?? 0;
     const effect = effectOf(accesses, row);
     if (key < 0 || effect === "none") continue;
     if (effect === undefined) {

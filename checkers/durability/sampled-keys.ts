@@ -1,8 +1,8 @@
-import type { RunSpec } from "../../schema/run.ts";
-import { scheduleOf } from "../../schema/schedule.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
+import { sampledKeysOf, sampledShare } from "../../schema/workload/key-sample.ts";
+import { scheduleOf } from "../../schema/workload/schedule.ts";
 import type { OperationContext, WriteEffect } from "../../workloads/core/connector.ts";
 import type { Random } from "../../workloads/core/random.ts";
-import { sampledKeysOf, sampledShare } from "./sample-size.ts";
 
 /** The key of a write, and whether it is one of the sample; see {@link WriteEffect.sampled}. */
 export type ChosenKey = Pick<WriteEffect, "key" | "sampled" | "isNearFault">;

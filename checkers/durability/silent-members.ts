@@ -1,10 +1,10 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { eachOperation } from "../../analysis/results/events.ts";
-import { faultTraits } from "../../schema/faults.ts";
-import { endOfFault } from "../../schema/run.ts";
-import type { Summary } from "../../schema/summary.ts";
-import { memberRecoveryMs } from "../../schema/time-limits.ts";
-import { honestMembers } from "../../schema/validators.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import { honestMembers } from "../../schema/network/validators.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import { endOfFault } from "../../schema/run/spec.ts";
+import { memberRecoveryMs } from "../../schema/run/time-limits.ts";
 
 interface SilentMembers {
   /** The members that answered for less than half of the keys that they were asked for. */

@@ -1,6 +1,6 @@
 import { formatCount, formatRatio, plural } from "../../analysis/report/format.ts";
-import type { LostWrite } from "../../schema/results.ts";
-import type { Summary } from "../../schema/summary.ts";
+import type { LostWrite } from "../../schema/results/run-files.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 
 type Found = NonNullable<Summary["durability"]>;
 

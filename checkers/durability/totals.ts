@@ -1,6 +1,6 @@
 import type { WorkerData } from "../../analysis/results/read.ts";
-import type { Summary } from "../../schema/summary.ts";
-import { lossToShow } from "./sample-size.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import { lossToShow } from "../../schema/workload/key-sample.ts";
 
 type Found = NonNullable<Summary["durability"]>;
 

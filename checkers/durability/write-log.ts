@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
+import { mostKeys } from "../../schema/workload/key-sample.ts";
 import type { WriteEffect } from "../../workloads/core/connector.ts";
 import type { Completed } from "../../workloads/core/load.ts";
 import { type Random, shuffled } from "../../workloads/core/random.ts";
-import { mostKeys } from "./sample-size.ts";
 import { Reservoir } from "./sampled-keys.ts";
 
 /** A write that was tried; µs on one clock. */
@@ -116,7 +116,8 @@ export class WriteLog {
 
   /** Keys to be read back, in random order: first all that were last written near a fault, then those of the fair sample. */
   chosen(random: Random): ExpectedKey[] {
-    const [fair, others] = [new Reservoir(mostKeys), new Reservoir(mostKeys)];
+    const fair = new Reservoir(mostKeys);
+    const others = new Reservoir(mostKeys);
     const chosen: { fair: ExpectedKey[]; others: ExpectedKey[] } = { fair: [], others: [] };
     const nearFaults: ExpectedKey[] = [];
     for (const expected of this.expected()) {

@@ -1,6 +1,6 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatCount, formatMs, plural } from "../../analysis/report/format.ts";
-import type { Summary } from "../../schema/summary.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import type { Histories, Violation } from "./histories.ts";
 
 type History = NonNullable<Summary["history"]>;

@@ -175,7 +175,8 @@ function pastLone(needed: readonly Access[], { value, next }: Place): Pick<Place
 function choices(needed: readonly Access[], writers: Settled["writers"]) {
   const lastStarts = (wanted: Access["kind"]): ReadonlyMap<Value, number> =>
     new Map(needed.filter(({ kind }) => kind === wanted).map(({ value, startUs }) => [value, startUs]));
-  const [lastReads, lastWrites] = [lastStarts("read"), lastStarts("write")];
+  const lastReads = lastStarts("read");
+  const lastWrites = lastStarts("write");
 
   return ({ value, begun, next, optional }: Place, untilUs: number): Place[] => {
     const unread = begun.filter((one) => one.kind === "write" || one.value !== value);

@@ -1,7 +1,7 @@
+import { lanes } from "../../analysis/report/charts/lanes.ts";
 import { formatMs, plural } from "../../analysis/report/format.ts";
-import { type Html, html, nothing, type Result } from "../../analysis/report/html.ts";
-import { lanes } from "../../analysis/report/lanes.ts";
-import type { Summary } from "../../schema/summary.ts";
+import { type Html, html, nothing, type Result } from "../../analysis/report/html/markup.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import { momentText, operationText, type Proof } from "./proof.ts";
 
 const colors = { reads: "var(--line-2)", writes: "var(--line-1)" } as const;

@@ -1,7 +1,7 @@
-import { changesOfNumber } from "../../schema/actions.ts";
-import { faultTraits } from "../../schema/faults.ts";
-import { found } from "../../schema/fixes.ts";
-import { anyPercentile, splitMetric } from "../../schema/metric-names.ts";
+import { changesOfNumber } from "../../schema/actions/actions.ts";
+import { found } from "../../schema/advice/fixes.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import { anyPercentile, splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import { replicationColumns } from "./columns.ts";
 import type { FollowedWrites } from "./read.ts";
@@ -80,11 +80,13 @@ export const replication: BuiltInChecker<FollowedWrites | null> = {
           },
       ),
       changesOfNumber(actions).length > 0 && {
-        ...{ path, fix },
+        path,
+        fix,
         rule: "it is measured at all members for the whole run, and actions change the set of members.",
       },
       system.judged?.replication?.length === 0 && {
-        ...{ path, fix },
+        path,
+        fix,
         rule: `members of a ${system.title} do not report the writes they receive, so replication cannot be observed.`,
       },
     );

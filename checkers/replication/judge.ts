@@ -1,10 +1,10 @@
 import { failedShareText } from "../../analysis/objectives.ts";
 import { formatMs, plural } from "../../analysis/report/format.ts";
-import { splitMetric } from "../../schema/metric-names.ts";
-import { endOfFault } from "../../schema/run.ts";
-import type { Summary } from "../../schema/summary.ts";
+import { honestMembers } from "../../schema/network/validators.ts";
+import { splitMetric } from "../../schema/objectives/metric-names.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import { endOfFault } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { honestMembers } from "../../schema/validators.ts";
 import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import type { FollowedWrites } from "./read.ts";
 import { replicationSection, replicationTable } from "./section.ts";
@@ -25,7 +25,8 @@ export function judge({ spec, ...rest }: AnalyzedRun<FollowedWrites | null>, dea
   const found = replicationOf(run, deadlineMs);
   const writes = writesOf(run.spec, run.workers, systemOf(run.experiment.network).writes, run.measureFromMs);
   const metrics = { ...replicationMetrics(found, writes), ...writeMetrics(writes) };
-  const [replication, nodes] = [replicationSummary(found), nodesOf(found, writes)];
+  const replication = replicationSummary(found);
+  const nodes = nodesOf(found, writes);
   return {
     metrics,
     ...doubtsOf(run, found, writes),
@@ -64,7 +65,8 @@ type Fault = Summary["faults"][number];
 
 /** Adds the replication times of the writes that were acknowledged during a fault. */
 function withSpread(fault: Fault, { writes }: Replication): Fault {
-  const [fromMs, toMs] = [fault.actedAtMs, endOfFault(fault)];
+  const fromMs = fault.actedAtMs;
+  const toMs = endOfFault(fault);
   if (fault.meanwhile == null || fromMs === null || toMs === null) return fault;
   const { percentiles } = spreadToAll(writes.filter(({ atMs }) => atMs >= fromMs && atMs < toMs));
   return { ...fault, meanwhile: { ...fault.meanwhile, replication_ms: { ...percentiles } } };

@@ -1,6 +1,6 @@
 import { performance } from "node:perf_hooks";
-import type { ReplicationResult } from "../../schema/results.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { ReplicationResult } from "../../schema/results/run-files.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Clock } from "../../workloads/core/clock.ts";
 import type { FeedDelivery, MemberFeed } from "../../workloads/core/connector.ts";
 import { emptyHistogram, recordUs, summaryMs } from "../../workloads/core/histogram.ts";

@@ -1,5 +1,5 @@
 import { type Integers, readTable } from "../../analysis/results/columns.ts";
-import { honestMembers } from "../../schema/validators.ts";
+import { honestMembers } from "../../schema/network/validators.ts";
 import type { WorkerFiles } from "../checker.ts";
 import { replicationColumns } from "./columns.ts";
 
@@ -56,11 +56,9 @@ export async function readReplication(
   if (strange !== undefined) {
     throw new Error(`there is no state "${strange}"`);
   }
-  const [seen, unknown, measure] = [
-    texts.state.indexOf("seen"),
-    texts.state.indexOf("unknown"),
-    texts.phase.indexOf("measure"),
-  ];
+  const seen = texts.state.indexOf("seen");
+  const unknown = texts.state.indexOf("unknown");
+  const measure = texts.phase.indexOf("measure");
   const disagrees = data.state.findIndex((code, row) => (code === seen) === Number.isNaN(data.seen_us[row]));
   if (disagrees >= 0) {
     throw new Error(`row ${disagrees} is ${texts.state[data.state[disagrees] ?? 0]}, and seen_us says otherwise`);

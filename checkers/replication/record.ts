@@ -1,4 +1,4 @@
-import { honestMembers } from "../../schema/validators.ts";
+import { honestMembers } from "../../schema/network/validators.ts";
 import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
 import { ReplicationWatch } from "./watch.ts";
 
@@ -11,7 +11,8 @@ export function record(
   if (observe === undefined) {
     throw new Error(`members of ${spec.system} have no feed; drop observe.replication from the experiment.`);
   }
-  const [endpoints, timeoutMs] = [honestMembers(spec.endpoints), spec.timeoutMs];
+  const endpoints = honestMembers(spec.endpoints);
+  const timeoutMs = spec.timeoutMs;
   const watch = new ReplicationWatch({ endpoints, timeoutMs, worker: index, deadlineMs }, observe, clock, over);
   return {
     completed: (operation, isMeasured) => watch.completed(operation, isMeasured),

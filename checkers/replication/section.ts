@@ -1,7 +1,7 @@
+import { type Bar, lanes } from "../../analysis/report/charts/lanes.ts";
 import { formatCount, formatMs, formatRate, formatRatio, latencyText } from "../../analysis/report/format.ts";
-import { type Html, html, nothing, table } from "../../analysis/report/html.ts";
-import { type Bar, lanes } from "../../analysis/report/lanes.ts";
-import type { Summary, TextTable } from "../../schema/summary.ts";
+import { type Html, html, nothing, table } from "../../analysis/report/html/markup.ts";
+import type { Summary, TextTable } from "../../schema/results/summary.ts";
 
 type Found = NonNullable<Summary["replication"]>;
 type Nodes = NonNullable<Summary["nodes"]>;
@@ -83,7 +83,8 @@ const spreadText = (ms: number | null, deadlineMs: number): string =>
 export function replicationTable(found: Found, nodes: Nodes): TextTable {
   const share = (ratio: number | null): string => (ratio === null ? "–" : formatRatio(ratio));
   const row = (name: string, spread: (typeof nodes)[number]["replication_ms"], ...shares: readonly string[]) => [
-    ...[name, ...shares],
+    name,
+    ...shares,
     ...[spread.p50, spread.p99, spread.p999, spread.max].map((ms) => spreadText(ms, found.deadline_ms)),
   ];
   const counts = (count: number, persisted: number | null, replicated: number | null): string[] => {

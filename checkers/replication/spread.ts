@@ -1,10 +1,10 @@
 import { byPercentile } from "../../analysis/metrics/histogram.ts";
 import { eachOperation } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read.ts";
-import { quantiles } from "../../schema/judged-operations.ts";
-import { type PercentileName, percentileNames } from "../../schema/metric-names.ts";
-import type { Endpoint } from "../../schema/run.ts";
-import type { Summary } from "../../schema/summary.ts";
+import { type PercentileName, percentileNames } from "../../schema/objectives/metric-names.ts";
+import { quantiles } from "../../schema/objectives/sample-requirements.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { AnalyzedRun } from "../checker.ts";
 import type { FollowedWrite, FollowedWrites } from "./read.ts";
 import type { Writes } from "./writes.ts";

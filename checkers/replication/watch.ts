@@ -1,7 +1,7 @@
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import type { ReplicationResult } from "../../schema/results.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import type { ReplicationResult } from "../../schema/results/run-files.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { type Clock, sleepUntil } from "../../workloads/core/clock.ts";
 import type { Connector, FeedDelivery } from "../../workloads/core/connector.ts";
 import type { Completed } from "../../workloads/core/load.ts";

@@ -2,10 +2,10 @@ import { byPercentile } from "../../analysis/metrics/histogram.ts";
 import { joined, Numbers, nearestRank } from "../../analysis/metrics/numbers.ts";
 import { eachOperation } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read.ts";
-import { quantiles } from "../../schema/judged-operations.ts";
-import type { PercentileName } from "../../schema/metric-names.ts";
-import type { Endpoint, RunSpec } from "../../schema/run.ts";
-import type { Summary } from "../../schema/summary.ts";
+import type { PercentileName } from "../../schema/objectives/metric-names.ts";
+import { quantiles } from "../../schema/objectives/sample-requirements.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 
 type Percentiles = Record<PercentileName, number>;
 
@@ -81,7 +81,8 @@ function figuresOf(members: readonly Answered[], seconds: number): WriteFigures 
   const good = members.map((member) => member.good.all);
   const bad = joined(members.map((member) => member.bad.all));
   const all = joined([...good, bad]);
-  const [count, failed] = [all.length, bad.length];
+  const count = all.length;
+  const failed = bad.length;
   return {
     count,
     failed,

@@ -1,7 +1,7 @@
 import type { Protocol } from "../../analysis/measured-run.ts";
-import { faultTraits, memberFaultKinds } from "../../schema/faults.ts";
-import { isOnLinks } from "../../schema/link-set.ts";
-import { endOfFault, type FaultEvidence, startOfFault } from "../../schema/run.ts";
+import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
+import { isOnLinks } from "../../schema/links/link-set.ts";
+import { endOfFault, type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
 
 /** The time for which a fault or an action affected the network, in milliseconds since 1970. */
 export interface FaultPeriod {

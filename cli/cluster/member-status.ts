@@ -1,7 +1,7 @@
 import type { V1Node, V1Pod } from "@kubernetes/client-node";
 import { mostListed, plural } from "../../analysis/report/format.ts";
-import { zoneLabel } from "../../schema/places.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import { zoneLabel } from "../../schema/placement/zones.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { notReady } from "./node-health.ts";
 import { isReady } from "./pods.ts";
 

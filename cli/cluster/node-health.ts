@@ -1,5 +1,5 @@
 import type { V1Lease, V1Node } from "@kubernetes/client-node";
-import type { NodeIncident } from "../../schema/node-incidents.ts";
+import type { NodeIncident } from "../../schema/results/node-incidents.ts";
 
 export type NodeProblem = Omit<NodeIncident, "pods">;
 

@@ -1,7 +1,7 @@
 import { Writable } from "node:stream";
 import { Exec, type KubeConfig, type V1Status } from "@kubernetes/client-node";
 import { RunFailure } from "../../schema/errors.ts";
-import type { PodCommand } from "../../schema/run.ts";
+import type { PodCommand } from "../../schema/run/spec.ts";
 
 /**
  * Runs a command in a container.

@@ -4,8 +4,8 @@ import { Command } from "commander";
 import { baselineNames, makeBaseline, readBaseline, writeBaseline } from "../../analysis/compare/baseline.ts";
 import { failingChecks, requireComparable } from "../../analysis/compare/compare.ts";
 import { readRuns } from "../../analysis/compare/comparison-input.ts";
-import type { Baseline } from "../../schema/comparison.ts";
 import { exitCodes, refusal } from "../../schema/errors.ts";
+import type { Baseline } from "../../schema/results/comparison.ts";
 import { openSession, type ResultsOptions, type Session } from "../terminal/session.ts";
 
 interface BaselineOptions extends ResultsOptions {

@@ -12,7 +12,7 @@ import { previewOf, type StackChange } from "../../ci/preview.ts";
 import { stackChanges } from "../../ci/stack-changes.ts";
 import { EnvironmentError, InputError, RunFailure, refusal } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
-import { previewSchema } from "../../schema/preview.ts";
+import { previewSchema } from "../../schema/results/preview.ts";
 import { studySchemaVersion } from "../../schema/study/study.ts";
 import { runningCluster, targetNames } from "../../targets/registry.ts";
 import { OrreryHome } from "../../toolchain/home.ts";

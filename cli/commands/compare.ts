@@ -6,8 +6,8 @@ import { renderComparison, renderComparisonMarkdown } from "../../analysis/compa
 import { compareStudies } from "../../analysis/study/compare.ts";
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import type { Comparison, ComparisonOutcome } from "../../schema/comparison.ts";
 import { exitCodes, refusal } from "../../schema/errors.ts";
+import type { Comparison, ComparisonOutcome } from "../../schema/results/comparison.ts";
 import {
   allowOption,
   type ComparisonOptions,

@@ -27,7 +27,9 @@ export const command = deployedCommand()
     try {
       if (words.length > 0) {
         const { text, data } = await carryOut(store, words, {
-          ...{ signal: signals.command, retryMs: retryMs.waits, tell: console.info },
+          signal: signals.command,
+          retryMs: retryMs.waits,
+          tell: console.info,
         });
         console.result(text, data);
         return;

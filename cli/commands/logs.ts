@@ -4,8 +4,8 @@ import { readLogLines, sourceNames } from "../../analysis/results/log-lines.ts";
 import { measureStartMs } from "../../analysis/results/read.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { refusal } from "../../schema/errors.ts";
-import type { LogLine } from "../../schema/log-lines.ts";
-import { visibleText } from "../../schema/log-text.ts";
+import { visibleText } from "../../schema/logs/line-matcher.ts";
+import type { LogLine } from "../../schema/logs/member-logs.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
 /** `orrery logs <run>`: what the members wrote in a run, by time. */

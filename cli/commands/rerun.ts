@@ -1,8 +1,8 @@
 import { join, resolve } from "node:path";
 import { differencesSince } from "../../analysis/compare/compare.ts";
 import { readRunRecord, recordOf } from "../../analysis/compare/runs.ts";
-import { readSummary } from "../../analysis/earlier-summary.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
+import { readSummary } from "../../analysis/stored-summary.ts";
 import { readExperiment } from "../read-experiment.ts";
 import type { RunOnceOptions } from "../stages/run.ts";
 import { type CommonOptions, openSession, targetCommand } from "../terminal/session.ts";

@@ -1,9 +1,9 @@
 import { basename, join, resolve } from "node:path";
 import { Command } from "commander";
-import { readSummary } from "../../analysis/earlier-summary.ts";
 import { namesAgainst } from "../../analysis/report/requirements.ts";
 import { experimentNames, runFolders, uncollectedRuns } from "../../analysis/results/run-folders.ts";
-import type { Summary } from "../../schema/summary.ts";
+import { readSummary } from "../../analysis/stored-summary.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
 /** `orrery results [experiment]`: the runs that are kept. */

@@ -1,9 +1,9 @@
 import { ApiException, type CoreV1Api } from "@kubernetes/client-node";
 import { z } from "zod";
 import { refusal } from "../../schema/errors.ts";
-import { sharedNodeText } from "../../schema/member-places.ts";
-import type { Endpoint } from "../../schema/run.ts";
-import { endpointSchema } from "../../schema/run.ts";
+import { sharedNodeText } from "../../schema/placement/zones.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
+import { endpointSchema } from "../../schema/run/spec.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { memberStatuses, statusText } from "../cluster/member-status.ts";

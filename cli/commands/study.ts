@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import { InvalidArgumentError } from "commander";
-import { studyOutcome, studyText } from "../../analysis/study/words.ts";
+import { studyOutcome, studyText } from "../../analysis/study/outcome.ts";
 import { exitCodes, formatProblem } from "../../schema/errors.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import { parseDuration } from "../../schema/units.ts";

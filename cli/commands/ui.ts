@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { refusal } from "../../schema/errors.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
-import { runUnderWay } from "../ui/now-feed.ts";
+import { runUnderWay } from "../ui/live-feed.ts";
 import { requireRun } from "../ui/run-names.ts";
 import { servePage } from "../ui/server.ts";
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { createLogUpdate } from "log-update";
 import { RunFailure, refusal } from "../../schema/errors.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { findStack, onlyStack, placeOf } from "../pulumi/find-stack.ts";
 import type { ExperimentStack } from "../pulumi/stack.ts";
 import { storedSettings } from "../pulumi/stack-file.ts";

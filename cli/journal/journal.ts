@@ -2,8 +2,8 @@ import { createWriteStream } from "node:fs";
 import { join } from "node:path";
 import { uncollectedSuffix } from "../../analysis/results/run-folders.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import type { RunSpec, RunStatus } from "../../schema/run.ts";
-import { type JournalLine, journalVersion } from "../../schema/run-journal.ts";
+import { type JournalLine, journalVersion } from "../../schema/results/journal.ts";
+import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
 import type { Console } from "../terminal/console.ts";
 import { noteUncollected } from "./uncollected.ts";
 

@@ -182,8 +182,12 @@ async function send(member: Member, call: Call, signal: AbortSignal, limitMs: nu
   const { method, path, body = null } = call;
   try {
     const { statusCode, body: answer } = await request(new URL(path, member.url), {
-      ...{ dispatcher: agent, method, body, signal: AbortSignal.any([signal, limit]) },
-      ...{ headersTimeout: 0, bodyTimeout: 0 }, // the signal has the limit
+      dispatcher: agent,
+      method,
+      body,
+      signal: AbortSignal.any([signal, limit]),
+      headersTimeout: 0,
+      bodyTimeout: 0, // the signal has the limit
     });
     return { member, status: statusCode, text: await answer.text() };
   } catch (error) {

@@ -36,7 +36,10 @@ export async function readCommands(
   carryOut: CarryOut,
 ): Promise<number> {
   const lines = createInterface({
-    ...{ input, terminal, prompt: "kv> ", ...(terminal ? { output } : {}) },
+    input,
+    terminal,
+    prompt: "kv> ",
+    ...(terminal ? { output } : {}),
     completer: (line: string) => [words.filter((word) => word.startsWith(line)).map((word) => `${word} `), line],
   });
   let isClosed = false;

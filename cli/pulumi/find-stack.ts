@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { refusal } from "../../schema/errors.ts";
+import { standardInput } from "../../schema/files/text-file.ts";
 import { loadExperiment, nameOfExperiment } from "../../schema/load.ts";
-import { standardInput } from "../../schema/text-file.ts";
 import { runningCluster } from "../../targets/registry.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { preparePulumi, targetName } from "../stages/prepare/target.ts";

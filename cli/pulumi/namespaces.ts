@@ -1,7 +1,7 @@
 import { AppsV1Api } from "@kubernetes/client-node";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { RunFailure } from "../../schema/errors.ts";
-import { upgradedLabels } from "../../schema/member-pods.ts";
+import { upgradedLabels } from "../../schema/network/member-pods.ts";
 import { answered, coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { stuckPods, watchDeletion } from "./deletion-watch.ts";
 import { accessIn } from "./deployed-place.ts";

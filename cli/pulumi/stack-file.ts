@@ -4,8 +4,8 @@ import { parseDocument } from "yaml";
 import { z } from "zod";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
 import { EnvironmentError, messageOf, refusal } from "../../schema/errors.ts";
+import { yamlValue } from "../../schema/files/parse-yaml.ts";
 import { experimentFiles, type LoadedExperiment } from "../../schema/load.ts";
-import { yamlValue } from "../../schema/parse-yaml.ts";
 import { ifMissing } from "../../toolchain/files.ts";
 import { projectFolder } from "./project.ts";
 

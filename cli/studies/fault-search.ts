@@ -1,15 +1,15 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { SearchPlan } from "../../analysis/break/explore.ts";
-import { foundFile } from "../../analysis/break/found-file.ts";
-import { frameOf, objectivesFor } from "../../analysis/break/frame.ts";
-import { type Frame, faultsText, settingsOf, writtenFault } from "../../analysis/break/schedule.ts";
-import { FaultSearch } from "../../analysis/break/search.ts";
-import type { Finding } from "../../analysis/break/shorten.ts";
+import { frameOf, objectivesFor } from "../../analysis/fault-search/base-experiment.ts";
+import type { SearchPlan } from "../../analysis/fault-search/generate-schedule.ts";
+import type { Finding } from "../../analysis/fault-search/minimize.ts";
+import { foundFile } from "../../analysis/fault-search/reproducer-file.ts";
+import { type Frame, faultsText, settingsOf, writtenFault } from "../../analysis/fault-search/schedule.ts";
+import { FaultSearch } from "../../analysis/fault-search/search.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import { defaultRecoverMs } from "../../schema/study/break.ts";
 import { allows, recoveryWaitMs } from "../../schema/study/fault-choices.ts";
+import { defaultRecoverMs } from "../../schema/study/fault-search.ts";
 import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { formatSeconds } from "../terminal/console.ts";
@@ -28,13 +28,11 @@ const loadAfterMs = ({ recover }: FaultSearchRange, experiment: Experiment): num
 export function searchOf({ break: range, seed, base }: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
   const { smaller } = frameOf(base.experiment);
   const plan: SearchPlan = {
-    ...{
-      seed,
-      forMs: range.for,
-      recoverMs: loadAfterMs(range, base.experiment),
-      atOnce: range.atOnce,
-      choices: range.choices,
-    },
+    seed,
+    forMs: range.for,
+    recoverMs: loadAfterMs(range, base.experiment),
+    atOnce: range.atOnce,
+    choices: range.choices,
     fewerMembers: smaller?.members,
     allows: (faults, members) =>
       allows(

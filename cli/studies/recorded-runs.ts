@@ -1,6 +1,6 @@
-import { inconclusiveText } from "../../analysis/break/words.ts";
+import { inconclusiveText } from "../../analysis/fault-search/text.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { survived } from "../../schema/study/break.ts";
+import { survived } from "../../schema/study/fault-search.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import { failuresOf, type Settings, type StudyRecord, type StudyRun, settingsText } from "../../schema/study/record.ts";
 import { newRunId } from "../stages/request.ts";

@@ -5,8 +5,8 @@ import {
   hitsByAgent,
   holdsMembers,
 } from "../../components/workload/run-spec.ts";
+import { versionsOf } from "../../schema/actions/upgrades.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { versionsOf } from "../../schema/upgrades.ts";
 import { destroyAfterRuns } from "../stages/clean-up/clean-up.ts";
 import { programFiles } from "../stages/prepare/stack.ts";
 import type { ReadyStack, RunRequest } from "../stages/request.ts";
@@ -16,8 +16,13 @@ import type { CommonOptions, Session } from "../terminal/session.ts";
 /** The part of an experiment that is deployed, as a text; the same for those that differ in load and faults alone. */
 export const deploymentOf = ({ experiment }: Pick<LoadedExperiment, "experiment">): string =>
   JSON.stringify([
-    ...[versionsOf(experiment), experiment.observe, changesLinks(experiment), holdsMembers(experiment)],
-    ...[hitsByAgent(experiment), changesNodes(experiment), faultsNeed(experiment, "own-file-system")],
+    versionsOf(experiment),
+    experiment.observe,
+    changesLinks(experiment),
+    holdsMembers(experiment),
+    hitsByAgent(experiment),
+    changesNodes(experiment),
+    faultsNeed(experiment, "own-file-system"),
   ]);
 
 /** The stack of a command that makes many runs; its network is deployed anew only where a run needs another one. */

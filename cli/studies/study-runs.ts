@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { seenIn, violations } from "../../analysis/break/seen.ts";
 import { recordOf } from "../../analysis/compare/runs.ts";
+import { seenIn, violations } from "../../analysis/fault-search/run-findings.ts";
 import { type InputError, refusal } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { twinShare } from "../../schema/run.ts";
+import { isTwin } from "../../schema/network/validators.ts";
+import { twinShare } from "../../schema/run/spec.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { isTwin } from "../../schema/validators.ts";
 import { ServiceUnreachable } from "../cluster/cluster-client.ts";
 import { forgetUncollected } from "../journal/uncollected.ts";
 import { withStoredOptions } from "../pulumi/find-stack.ts";

@@ -1,5 +1,5 @@
 import { plural } from "../../analysis/report/format.ts";
-import { nextSettings, type Outlook, outlook, type Planned, withinBudget } from "../../analysis/study/next.ts";
+import { nextSettings, type Outlook, outlook, type Planned, withinBudget } from "../../analysis/study/next-run.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { hasTwins, type LoadedStudy, type StudyPoint } from "../../schema/study/load.ts";
 import { type StudyRecord, settingsText, studyRecordVersion } from "../../schema/study/record.ts";

@@ -1,4 +1,4 @@
-import { frameOf } from "../../analysis/break/frame.ts";
+import { frameOf } from "../../analysis/fault-search/base-experiment.ts";
 import { type LoadedStudy, withoutFaults } from "../../schema/study/load.ts";
 import { unsupportedFaults } from "../stages/check/fault-support.ts";
 import { planFor } from "../stages/plan/plan.ts";

@@ -3,9 +3,9 @@ import { type MemberHit, membersHit } from "../../analysis/metrics/links.ts";
 import { faultText } from "../../analysis/report/fault-text.ts";
 import { formatCount, formatMs, formatRate, mostListed, plural } from "../../analysis/report/format.ts";
 import { nameSome } from "../../schema/errors.ts";
-import { faultTraits } from "../../schema/faults.ts";
-import { linksOf } from "../../schema/link-set.ts";
-import { endOfFault, type FaultEvidence, type RunSpec, type RunStatus, startOfFault } from "../../schema/run.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import { linksOf } from "../../schema/links/link-set.ts";
+import { endOfFault, type FaultEvidence, type RunSpec, type RunStatus, startOfFault } from "../../schema/run/spec.ts";
 
 /** A run in progress; everything the conductor's status and the run's spec say about this moment. */
 export type LiveView = ReturnType<typeof liveView>;
@@ -107,13 +107,15 @@ function membersOf(status: RunStatus, spec: RunSpec) {
   const pods = spec.endpoints.map(({ pod }) => pod);
   const cut = status.faults.filter(({ shape, actedAtMs }) => actedAtMs !== null && shape?.cut === true);
   const hitBy = (faults: readonly FaultEvidence[]): MemberHit[] => faults.flatMap((fault) => membersHit(fault, pods));
-  const [gone, cutOff] = [hitBy(away), hitBy(cut)];
+  const gone = hitBy(away);
+  const cutOff = hitBy(cut);
   const leaders = [...status.faults]
     .sort((a, b) => (a.actedAtMs ?? Infinity) - (b.actedAtMs ?? Infinity))
     .flatMap(({ leaderBefore, leaderAfter }) => [leaderBefore ?? [], leaderAfter ?? []].flat());
   const notBack = (hits: readonly MemberHit[]) =>
     new Set(hits.flatMap(({ pod, backAtMs }) => (backAtMs === null ? pod : [])));
-  const [stillGone, stillCutOff] = [notBack(gone), notBack(cutOff)];
+  const stillGone = notBack(gone);
+  const stillCutOff = notBack(cutOff);
   const hit = new Set([...gone, ...cutOff].map(({ pod }) => pod));
   return pods.map((pod) => {
     const calm = leaders.at(-1) === pod ? "leader" : hit.has(pod) ? "back" : "untouched";

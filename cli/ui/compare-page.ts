@@ -11,13 +11,13 @@ import {
   sidesText,
   words,
 } from "../../analysis/compare/text.ts";
-import type { Section } from "../../analysis/report/document.ts";
+import { overlaidFigures } from "../../analysis/report/charts/overlaid-runs.ts";
 import { sentence } from "../../analysis/report/format.ts";
-import { type Html, html, nothing, table } from "../../analysis/report/html.ts";
-import { overlaidFigures } from "../../analysis/report/overlaid.ts";
+import type { Section } from "../../analysis/report/html/document.ts";
+import { type Html, html, nothing, table } from "../../analysis/report/html/markup.ts";
 import { type Analysis, analyseRun } from "../../analysis/summary.ts";
-import type { Comparison, Finding } from "../../schema/comparison.ts";
 import { InputError } from "../../schema/errors.ts";
+import type { Comparison, Finding } from "../../schema/results/comparison.ts";
 import type { Links } from "./links.ts";
 
 /** Runs beside each other: what differs and by how much, and their curves. */
@@ -68,10 +68,17 @@ ${runs.map((one) => html`<input type="hidden" name="run" value="${one.name}"><la
 }
 
 const looks: Readonly<Record<Comparison["outcome"], string>> = {
-  ...{ pass: "pass", regression: "fail", invalid: "invalid", inconclusive: "invalid" },
+  pass: "pass",
+  regression: "fail",
+  invalid: "invalid",
+  inconclusive: "invalid",
 };
 const states: Readonly<Record<Finding, "good" | "bad" | "doubt" | "open">> = {
-  ...{ worse: "bad", unclear: "doubt", "no-worse": "good", better: "good", shown: "open" },
+  worse: "bad",
+  unclear: "doubt",
+  "no-worse": "good",
+  better: "good",
+  shown: "open",
 };
 
 /** The comparison, or why these runs cannot be compared. */

@@ -1,5 +1,5 @@
 import { structuredPatch } from "diff";
-import { type Html, html, nothing } from "../../analysis/report/html.ts";
+import { type Html, html, nothing } from "../../analysis/report/html/markup.ts";
 
 /** The experiment of a run as it was written. */
 export interface WrittenExperiment {

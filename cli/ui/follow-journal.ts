@@ -1,9 +1,9 @@
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { messageOf } from "../../schema/errors.ts";
-import type { RunSpec, RunStatus } from "../../schema/run.ts";
-import { type JournalLine, journalLineSchema, type MemberPod } from "../../schema/run-journal.ts";
+import { type JournalLine, journalLineSchema, type MemberPod } from "../../schema/results/journal.ts";
+import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
 import { ifMissing } from "../../toolchain/files.ts";
-import { secondsOf } from "./seconds.ts";
+import { secondsOf } from "./time-series.ts";
 
 /** A command that has written nothing for so long is gone, or the machine is. */
 const silentMs = 30_000;
@@ -39,8 +39,14 @@ export async function pulse(journal: string): Promise<"alive" | "silent" | "gone
 /** Reads the journal of a run while it is written. Its last lines can be read after it was removed. */
 export class JournalReader {
   readonly progress: Progress = {
-    ...{ beganAtMs: null, doing: "", remarks: [], pods: [], ended: [] },
-    ...{ spec: undefined, status: undefined, failed: undefined },
+    beganAtMs: null,
+    doing: "",
+    remarks: [],
+    pods: [],
+    ended: [],
+    spec: undefined,
+    status: undefined,
+    failed: undefined,
   };
   readonly seconds = secondsOf();
   readonly #file: string;

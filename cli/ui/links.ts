@@ -1,4 +1,4 @@
-import { reportFiles } from "../../analysis/report/files.ts";
+import { reportFiles } from "../../analysis/report/write-reports.ts";
 import { studiesFolder } from "../../analysis/results/run-folders.ts";
 
 /** Addresses of the pages, all below the token. Reports lie as in the folder of results: they have links to each other. */

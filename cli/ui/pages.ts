@@ -2,16 +2,16 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Hono } from "hono";
 import { streamSSE } from "hono/streaming";
-import { document, type Section } from "../../analysis/report/document.ts";
-import { reportFiles } from "../../analysis/report/files.ts";
-import { type Html, html } from "../../analysis/report/html.ts";
+import { document, type Section } from "../../analysis/report/html/document.ts";
+import { type Html, html } from "../../analysis/report/html/markup.ts";
+import { reportFiles } from "../../analysis/report/write-reports.ts";
 import { studiesFolder } from "../../analysis/results/run-folders.ts";
 import { sourceRoot } from "../../toolchain/source-root.ts";
 import { compareFolders } from "./compare-page.ts";
 import { experimentPage } from "./experiment-page.ts";
 import type { Links } from "./links.ts";
-import { NowFeed, runUnderWay } from "./now-feed.ts";
-import { partTitles } from "./now-page.ts";
+import { NowFeed, runUnderWay } from "./live-feed.ts";
+import { partTitles } from "./live-page.ts";
 import { RunList } from "./run-list.ts";
 import { allRuns, type RunName, requireRun, resultFile, writtenExperiment } from "./run-names.ts";
 import { runSections, runsHeader } from "./runs-page.ts";
@@ -29,7 +29,8 @@ export function pagesOf(results: string, links: Links, warn: (text: string) => v
   const page = (here: string | null, title: string, header: Html, sections: readonly Section[] = []): string =>
     document({
       title: `${title}: Orrery`,
-      ...{ header, sections },
+      header,
+      sections,
       served: {
         script: links.script,
         pages: [

@@ -1,6 +1,6 @@
 import { readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { type KeyFigure, keyFigures } from "../../analysis/report/opening.ts";
+import { type KeyFigure, keyFigures } from "../../analysis/report/headline.ts";
 import { namesAgainst } from "../../analysis/report/requirements.ts";
 import {
   experimentNames,
@@ -10,9 +10,9 @@ import {
   uncollectedRuns,
 } from "../../analysis/results/run-folders.ts";
 import { readStudy } from "../../analysis/study/folders.ts";
-import { leadOf, type StudyOutcome, studyOutcome } from "../../analysis/study/words.ts";
+import { leadOf, type StudyOutcome, studyOutcome } from "../../analysis/study/outcome.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
+import { type Summary, summarySchema } from "../../schema/results/summary.ts";
 import { journalOf } from "../journal/journal.ts";
 import { pulse } from "./follow-journal.ts";
 
@@ -85,7 +85,8 @@ export class RunList {
       uncollectedRuns(this.#results, experiment),
     ]);
     return {
-      ...{ experiment, studies },
+      experiment,
+      studies,
       runs: (await Promise.all(folders.map((folder) => this.#run(folder)))).reverse(),
       uncollected: await Promise.all(
         uncollected.map(async (run) => {

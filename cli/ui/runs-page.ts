@@ -1,9 +1,9 @@
-import type { Section } from "../../analysis/report/document.ts";
+import { sparkline } from "../../analysis/report/charts/sparkline.ts";
 import { plural } from "../../analysis/report/format.ts";
-import { type Html, html, nothing, table } from "../../analysis/report/html.ts";
-import { figureText, headline, type KeyFigure } from "../../analysis/report/opening.ts";
-import { sparkline } from "../../analysis/report/sparkline.ts";
-import { verdicts } from "../../schema/summary.ts";
+import { figureText, headline, type KeyFigure } from "../../analysis/report/headline.ts";
+import type { Section } from "../../analysis/report/html/document.ts";
+import { type Html, html, nothing, table } from "../../analysis/report/html/markup.ts";
+import { verdicts } from "../../schema/results/summary.ts";
 import type { Links } from "./links.ts";
 import type { KeptRun, KeptStudy, ListedExperiment } from "./run-list.ts";
 

@@ -64,9 +64,18 @@ export function createAnchors(scope: Scope): pulumi.Resource[] {
     port: chainPort,
     probe: { tcpSocket: { port: "http" } },
     args: [
-      ...["--server.host", "0.0.0.0", "--server.port", String(chainPort)],
-      ...["--chain.chainId", chainId, "--chain.networkId", chainId, "--database.dbPath", "/data/chain"],
-      ...["--wallet.accounts", `0x$(WALLET_KEY),${10n ** 24n}`],
+      "--server.host",
+      "0.0.0.0",
+      "--server.port",
+      String(chainPort),
+      "--chain.chainId",
+      chainId,
+      "--chain.networkId",
+      chainId,
+      "--database.dbPath",
+      "/data/chain",
+      "--wallet.accounts",
+      `0x$(WALLET_KEY),${10n ** 24n}`,
       ...(upstream ? ["--miner.blockTime", "1"] : []), // it waits for blocks after a transaction's own
     ],
     env: [

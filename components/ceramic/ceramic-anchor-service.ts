@@ -81,7 +81,11 @@ export function anchorServiceProgram({ args }: Scope, chainUrl: string, secret: 
         name: "ipfs",
         image: images("kubo"),
         command: [
-          ...["ipfs", "daemon", "--init", "--init-profile=test", `--api=/ip4/127.0.0.1/tcp/${local.ipfs}`],
+          "ipfs",
+          "daemon",
+          "--init",
+          "--init-profile=test",
+          `--api=/ip4/127.0.0.1/tcp/${local.ipfs}`,
           "--enable-pubsub-experiment",
         ],
         env: variables({ HOME: "/tmp", IPFS_PATH: "/tmp/ipfs", IPFS_TELEMETRY: "off" }),

@@ -175,8 +175,12 @@ function ipfsContainer(group: Group, { network, target }: PodParts): Container {
 }
 
 const kuboCommand = [
-  ...["ipfs", "daemon", "--init", `--init-config=${paths.config}/kubo.json`],
-  ...["--migrate", "--enable-pubsub-experiment"],
+  "ipfs",
+  "daemon",
+  "--init",
+  `--init-config=${paths.config}/kubo.json`,
+  "--migrate",
+  "--enable-pubsub-experiment",
 ];
 const kuboVariables = { HOME: "/tmp", IPFS_PATH: paths.ipfs, IPFS_TELEMETRY: "off" };
 

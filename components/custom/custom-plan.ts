@@ -1,12 +1,12 @@
 import type { ExperimentOf } from "../../schema/experiment.ts";
-import { compileTemplate } from "../../schema/expressions.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import { compileTemplate } from "../../schema/expressions/templates.ts";
+import { validatorFields } from "../../schema/network/validators.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { podCount } from "../../schema/systems/custom.ts";
 import { madeImage, type PodSection, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import { setupLanguage } from "../../schema/systems/custom-setup.ts";
 import { validatorsIn } from "../../schema/systems/custom-twins.ts";
 import { formatBytes } from "../../schema/units.ts";
-import { validatorFields } from "../../schema/validators.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
 import { fillPodTexts, type PlannedPod, type PodTexts } from "./pod-texts.ts";
@@ -107,7 +107,9 @@ export function planSetup(network: Section, namespace: string) {
 /** The members of the group that answers operations. */
 export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: Section): Endpoint[] =>
   pods.map(({ name: pod, host }, ordinal) => ({
-    ...{ group, ordinal, pod },
+    group,
+    ordinal,
+    pod,
     ...validatorFields(ordinal, validatorsIn(network)),
     url: `http://${host}:${portOf(ports, undefined)}`,
   }));

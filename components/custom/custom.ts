@@ -1,11 +1,12 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { versionsOf } from "../../schema/actions/upgrades.ts";
 import type { ExperimentOf } from "../../schema/experiment.ts";
-import type { PlannedUpgrade } from "../../schema/run.ts";
+import type { PlannedUpgrade } from "../../schema/run/spec.ts";
 import { type FileContent, isProgram } from "../../schema/systems/custom-files.ts";
 import { cpuLimitOf, podVariables, portOf, secretsOf } from "../../schema/systems/custom-pods.ts";
-import { versionsOf } from "../../schema/upgrades.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
+import { copySecret } from "../kubernetes/copy-secret.ts";
 import { addresses, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
@@ -23,7 +24,6 @@ import {
 } from "../kubernetes/pod.ts";
 import { headless, type Program } from "../kubernetes/program.ts";
 import { shortHash } from "../kubernetes/short-hash.ts";
-import { copySecret } from "../kubernetes/users-secret.ts";
 import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
@@ -76,7 +76,8 @@ export class CustomNetwork extends pulumi.ComponentResource {
       : [];
 
     const numbers = (field: "ports" | "udpPorts") => new Set(groups.flatMap((group) => Object.values(group[field])));
-    const [tcpPorts, udpPorts] = [tcp(...numbers("ports")), udp(...numbers("udpPorts"))];
+    const tcpPorts = tcp(...numbers("ports"));
+    const udpPorts = udp(...numbers("udpPorts"));
     const network = pods(program.selector);
     program.allow("traffic", {
       ingress: [
@@ -134,7 +135,8 @@ const mountedFiles = ({ files }: GroupPlan): MountedFile[] =>
   Object.entries(files).map(([path, content], index) => ({ path, key: `file-${index}`, content }));
 
 function createFiles(network: Program, group: GroupPlan): k8s.core.v1.ConfigMap | undefined {
-  const [name, mounted] = [`${group.set}-files`, mountedFiles(group)];
+  const name = `${group.set}-files`;
+  const mounted = mountedFiles(group);
   return mounted.length === 0 ? undefined : network.only(ofGroup(group.group)).files(name, name, contentOf(mounted));
 }
 
@@ -191,7 +193,8 @@ interface MountedFile {
 }
 
 function contentOf(files: readonly MountedFile[]) {
-  const [texts, others] = [new Map<string, string>(), new Map<string, string>()];
+  const texts = new Map<string, string>();
+  const others = new Map<string, string>();
   for (const { key, content } of files) {
     if (typeof content === "string") texts.set(key, content);
     else others.set(key, content.base64);

@@ -1,5 +1,5 @@
 import { messageOf } from "../../schema/errors.ts";
-import { compileTemplate, type Variables } from "../../schema/expressions.ts";
+import { compileTemplate, type Variables } from "../../schema/expressions/templates.ts";
 import { type PodSection, podLanguage, podVariables } from "../../schema/systems/custom-pods.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 

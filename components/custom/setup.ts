@@ -7,7 +7,7 @@ import {
   setupPath,
   setupRecordName,
   setupSecrets,
-} from "../../schema/setup.ts";
+} from "../../schema/network/setup.ts";
 import { cpuLimitOf, podVariables } from "../../schema/systems/custom-pods.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { toApiServer } from "../kubernetes/network-policy.ts";

@@ -1,5 +1,5 @@
 import type { ExperimentOf } from "../../schema/experiment.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { StoredData } from "../kubernetes/stored-data.ts";
 

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { podShell } from "../../schema/run.ts";
+import { podShell } from "../../schema/run/spec.ts";
 import { formatBytes, formatCpu } from "../../schema/units.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 

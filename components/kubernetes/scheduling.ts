@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Experiment } from "../../schema/experiment.ts";
-import { tolerationsOf } from "../../schema/placement.ts";
+import { tolerationsOf } from "../../schema/placement/declared-zones.ts";
 
 /** Karpenter and the Cluster Autoscaler do not remove a node that has a pod with these annotations. */
 const notEvicted = {

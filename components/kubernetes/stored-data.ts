@@ -1,9 +1,9 @@
+import { dataRecordName, outgrownKey } from "../../schema/actions/upgrades.ts";
+import { yamlText } from "../../schema/advice/fixes.ts";
 import type { Problem } from "../../schema/errors.ts";
-import { yamlText } from "../../schema/fix-text.ts";
-import type { DataChange } from "../../schema/preview.ts";
-import { setupRecordName } from "../../schema/setup.ts";
+import { setupRecordName } from "../../schema/network/setup.ts";
+import type { DataChange } from "../../schema/results/preview.ts";
 import { formatBytes, parseBytes } from "../../schema/units.ts";
-import { dataRecordName, outgrownKey } from "../../schema/upgrades.ts";
 import { type Claim, type Deployed, templateOf } from "./deployed.ts";
 
 /** A volume whose size the experiment says: one for each member of a StatefulSet, or a single one. */
@@ -76,7 +76,8 @@ export function knownSetup(deployed: Deployed, { setup, volumes }: StoredData): 
 
 function setupChanges(known: string | undefined, wanted = "{}"): DataChange[] {
   if (known === undefined || known === wanted) return [];
-  const [old, now]: [DataRecord, DataRecord] = [JSON.parse(known), JSON.parse(wanted)];
+  const old: DataRecord = JSON.parse(known);
+  const now: DataRecord = JSON.parse(wanted);
   const lost = (field: string, before: string, after: string, reason: string): DataChange[] => [
     { field, before, after, outcome: "lost", reason },
   ];
@@ -98,7 +99,8 @@ function setupChanges(known: string | undefined, wanted = "{}"): DataChange[] {
   }
   const shown = (value: string | undefined, hashed: string) => (/^\d+$/.test(value ?? "") ? String(value) : hashed);
   return Object.keys({ ...old, ...now }).flatMap((field) => {
-    const [before, after] = [shown(old[field], "the deployed version"), shown(now[field], "this version")];
+    const before = shown(old[field], "the deployed version");
+    const after = shown(now[field], "this version");
     const reason = `setup runs once, and its stored keys and genesis were created with ${before}, not with ${after}.`;
     return old[field] === now[field] ? [] : lost(field, before, after, reason);
   });
@@ -176,7 +178,8 @@ function resized(field: string, before: string, after: string): DataChange[] {
 }
 
 function remade(field: string, before: string, after: string): DataChange[] {
-  const [old, now] = [before.split(" "), after.split(" ")];
+  const old = before.split(" ");
+  const now = after.split(" ");
   const isReplaced = old.some((word) => !now.includes(word)) && now.some((word) => !old.includes(word));
   const reason = `the data on the volumes was created with ${before} and cannot be used with ${after}.`;
   return isReplaced ? [{ field, before, after, outcome: "lost", reason }] : [];

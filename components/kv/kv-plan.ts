@@ -1,6 +1,6 @@
 import { z } from "zod";
+import type { Resizable } from "../../schema/actions/membership-api.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import type { Resizable } from "../../schema/members.ts";
 import { kvMembers } from "../../schema/systems/kv.ts";
 import { memberPublicKey } from "../kubernetes/identity.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
@@ -55,7 +55,8 @@ export function peersDocument(
     publicKey: memberPublicKey(groupKeyHex, groupName, ordinal),
   }));
   const count = Math.max(most, before?.peers.length ?? 0);
-  const [peers, candidates] = [all.slice(0, count), all.slice(count)];
+  const peers = all.slice(0, count);
+  const candidates = all.slice(count);
   const first = before?.peers ?? peers.slice(0, replicas);
   const members = before?.members ?? first.map(({ ordinal }) => ordinal);
   const document = { configurationId: 1, peers, members, ...(candidates.length === 0 ? {} : { candidates }) };

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { mostMembers } from "../../schema/actions.ts";
+import { mostMembers } from "../../schema/actions/actions.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { groupKey } from "../kubernetes/identity.ts";
 import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";

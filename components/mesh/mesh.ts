@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { copySecret } from "../kubernetes/copy-secret.ts";
 import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
@@ -15,7 +16,6 @@ import {
   variables,
 } from "../kubernetes/pod.ts";
 import { headless } from "../kubernetes/program.ts";
-import { copySecret } from "../kubernetes/users-secret.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
 

@@ -1,4 +1,4 @@
-import type { Observe } from "../../schema/observe.ts";
+import type { Observe } from "../../schema/observe/observe.ts";
 import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume } from "../kubernetes/stored-data.ts";
@@ -13,7 +13,10 @@ const mebibyte = 2 ** 20;
 /** Volumes of the parts that keep what they saw. */
 export const observedVolumes = ({ prometheus, traces, storage }: Observe): SizedVolume[] =>
   [...(prometheus ? ["prometheus"] : []), ...(traces === undefined ? [] : ["jaeger"])].map((set) => ({
-    ...{ field: "observe.storage", bytes: storage, claim: dataVolume, set },
+    field: "observe.storage",
+    bytes: storage,
+    claim: dataVolume,
+    set,
   }));
 
 /** Seconds in the words of both Prometheus and the collector. */

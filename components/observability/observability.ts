@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { hasCollector } from "../../schema/observe.ts";
+import { hasCollector } from "../../schema/observe/observe.ts";
 import { notAwaited } from "../kubernetes/await.ts";
 import { grantInCluster } from "../kubernetes/cluster-role.ts";
 import { labelsOf } from "../kubernetes/labels.ts";

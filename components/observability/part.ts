@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import type { Observe } from "../../schema/observe.ts";
+import type { Observe } from "../../schema/observe/observe.ts";
 import { formatBytes } from "../../schema/units.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { selectorOf } from "../kubernetes/labels.ts";

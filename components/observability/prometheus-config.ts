@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { evaluationMs, scrapeTimeoutMs } from "../../schema/observed.ts";
+import { evaluationMs, scrapeTimeoutMs } from "../../schema/results/telemetry-files.ts";
 import type { ScrapeJob } from "./names.ts";
 
 const tokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token";

@@ -1,4 +1,4 @@
-import { memberJobs, membersRead as membersReadName } from "../../schema/observed.ts";
+import { memberJobs, membersRead as membersReadName } from "../../schema/results/telemetry-files.ts";
 import type { Series } from "../../schema/systems/system.ts";
 
 /** True for each pod of a network whose own metrics could be read; the jobs are named after the system. */

@@ -27,8 +27,15 @@ const holdBackSeconds = 1;
 /** `critical byzantine fault tolerance`, by which blocks of IBFT and QBFT are known (EIP-650). */
 const istanbulDigest = "0x63746963616c2062797a616e74696e65206661756c7420746f6c6572616e6365";
 const forks = [
-  ...["homesteadBlock", "eip150Block", "eip155Block", "eip158Block", "byzantiumBlock", "constantinopleBlock"],
-  ...["petersburgBlock", "istanbulBlock", "berlinBlock"],
+  "homesteadBlock",
+  "eip150Block",
+  "eip155Block",
+  "eip158Block",
+  "byzantiumBlock",
+  "constantinopleBlock",
+  "petersburgBlock",
+  "istanbulBlock",
+  "berlinBlock",
 ];
 
 /** The genesis document `geth init` takes, the same bytes for the same input. */

@@ -1,3 +1,4 @@
+import { sidesOf, validatorFields } from "../../schema/network/validators.ts";
 import {
   hasBootnode,
   podCount,
@@ -6,7 +7,6 @@ import {
   validatorsOf,
 } from "../../schema/systems/quorum-network.ts";
 import { validatorsIn } from "../../schema/systems/quorum-twins.ts";
-import { sidesOf, validatorFields } from "../../schema/validators.ts";
 import type { Deployed } from "../kubernetes/deployed.ts";
 import { memberPublicKey } from "../kubernetes/identity.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
@@ -84,7 +84,11 @@ export function documentsOf(network: QuorumSection, namespace: string, keys: Gro
     origin: `${JSON.stringify({ members: members.length })}\n`,
     // Nodes read the next two again when they change.
     network: text({
-      ...{ client, consensus, chainId, blockPeriodMs, gasLimit },
+      client,
+      consensus,
+      chainId,
+      blockPeriodMs,
+      gasLimit,
       members: members.map(({ pod: _pod, set: _set, managerKey: _key, ...member }) => member),
       ...(hasBootnode(network) ? { bootnode } : {}),
       ports: { p2p, raft, rpc, ws, metrics },

@@ -1,6 +1,7 @@
 import { BlockList } from "node:net";
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { validatorFields } from "../../schema/network/validators.ts";
 import {
   hasBootnode,
   type QuorumSection,
@@ -9,7 +10,6 @@ import {
   validatorsOf,
 } from "../../schema/systems/quorum-network.ts";
 import { validatorsIn } from "../../schema/systems/quorum-twins.ts";
-import { validatorFields } from "../../schema/validators.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 import { nothingDeployed } from "../kubernetes/deployed.ts";
 import { groupKey } from "../kubernetes/identity.ts";

@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { honestMembers } from "../../schema/network/validators.ts";
 import { racecoursePage as page, type RacecourseSection } from "../../schema/systems/quorum-racecourse.ts";
-import { honestMembers } from "../../schema/validators.ts";
 import { notAwaited } from "../kubernetes/await.ts";
 import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {

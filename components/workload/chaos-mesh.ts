@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Experiment } from "../../schema/experiment.ts";
-import { occurrences } from "../../schema/fault-times.ts";
-import { shapeOf } from "../../schema/link-faults.ts";
-import { linkProbes, podShell } from "../../schema/run.ts";
+import { shapeOf } from "../../schema/faults/link-faults.ts";
+import { occurrences } from "../../schema/faults/timing.ts";
+import { linkProbes, podShell } from "../../schema/run/spec.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 import type { NamespaceHandle } from "../kubernetes/namespace.ts";

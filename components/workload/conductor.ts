@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { Resizable } from "../../schema/members.ts";
-import { holdName } from "../../schema/run.ts";
-import { dataRecordName } from "../../schema/upgrades.ts";
+import type { Resizable } from "../../schema/actions/membership-api.ts";
+import { dataRecordName } from "../../schema/actions/upgrades.ts";
+import { holdName } from "../../schema/run/spec.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { replacedOnChange } from "../kubernetes/await.ts";
 import { grantInCluster } from "../kubernetes/cluster-role.ts";
@@ -222,7 +222,8 @@ export const driverSelector = (experiment: string) =>
   selectorOf({ instance: experiment, name: "driver", component: "workload" });
 
 function conductorResources(members: number) {
-  const [few, more] = [Math.min(members, 100), Math.max(0, members - 100)];
+  const few = Math.min(members, 100);
+  const more = Math.max(0, members - 100);
   return resources(0.05 * (Math.ceil(few / 20) + Math.ceil(more / 100)), (192 + Math.ceil(0.75 * more)) * 2 ** 20, 1);
 }
 

@@ -37,8 +37,12 @@ export const agentPort = 8_075;
 const probePort = 8_076;
 export const tokenPath = "/run/orrery/token";
 export const agentArguments = [
-  ...["--port", String(agentPort), "--probe-port", String(probePort)],
-  ...["--token-file", `${tokenPath}/token`],
+  "--port",
+  String(agentPort),
+  "--probe-port",
+  String(probePort),
+  "--token-file",
+  `${tokenPath}/token`,
 ];
 
 /** A mechanism that changes the links between members during a run. */

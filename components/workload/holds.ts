@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { holdName, podShell } from "../../schema/run.ts";
+import { holdName, podShell } from "../../schema/run/spec.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { containerOf, podNameVariable, readOnly, resources } from "../kubernetes/pod.ts";
 

@@ -1,4 +1,4 @@
-import { plainLink } from "../../schema/links.ts";
+import { plainLink } from "../../schema/links/links.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { expiryAnnotation, selectorOf } from "../kubernetes/labels.ts";
 import { securityLabels } from "../kubernetes/namespace.ts";

@@ -1,8 +1,8 @@
-import { sampledKeysOf } from "../../checkers/durability/sample-size.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import { levelsOf, scheduleOf } from "../../schema/schedule.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { averageSize } from "../../schema/value-sizes.ts";
+import { sampledKeysOf } from "../../schema/workload/key-sample.ts";
+import { levelsOf, scheduleOf } from "../../schema/workload/schedule.ts";
+import { averageSize } from "../../schema/workload/value-sizes.ts";
 
 const mebibyte = 2 ** 20;
 

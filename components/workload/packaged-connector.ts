@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { bundledModule } from "../../schema/bundled-module.ts";
 import { InputError, messageOf } from "../../schema/errors.ts";
+import { bundledModule } from "../../schema/files/bundled-module.ts";
 import { labelsOf } from "../kubernetes/labels.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 

@@ -2,13 +2,13 @@ import { fileURLToPath } from "node:url";
 import { z } from "zod";
 import type { BuiltInChecker } from "../../checkers/checker.ts";
 import { addChecker, addedCheckersOf, allCheckers, violationKinds } from "../../checkers/index.ts";
-import { bundledModule } from "../../schema/bundled-module.ts";
 import { InputError, messageOf } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
+import { bundledModule } from "../../schema/files/bundled-module.ts";
 import { importModule } from "../../schema/load.ts";
-import { metricKinds } from "../../schema/metric-names.ts";
-import { runMetricsOf } from "../../schema/metrics.ts";
-import { checkerFile } from "../../schema/run.ts";
+import { metricKinds } from "../../schema/objectives/metric-names.ts";
+import { runMetricsOf } from "../../schema/objectives/metrics.ts";
+import { checkerFile } from "../../schema/run/spec.ts";
 import { systemOf, systems } from "../../schema/systems/index.ts";
 
 /** The code shares the ConfigMap of the run specification, which holds 1 MiB. */

@@ -1,27 +1,27 @@
 import { createHash } from "node:crypto";
 import { addedCheckersOf, checkersOf } from "../../checkers/index.ts";
-import { changesOfNumber, inOrder, mostMembers } from "../../schema/actions.ts";
+import { changesOfNumber, inOrder, mostMembers } from "../../schema/actions/actions.ts";
+import type { Resizable } from "../../schema/actions/membership-api.ts";
+import { upgraded, versionText } from "../../schema/actions/upgrades.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import type { FaultNeed } from "../../schema/fault-definition.ts";
-import { type AwaitedEvent, occurrences } from "../../schema/fault-times.ts";
-import { countOfShare, faultTraits, kindNeeds } from "../../schema/faults.ts";
-import { linkFaults, shapeOf } from "../../schema/link-faults.ts";
-import { planProfile } from "../../schema/link-profiles.ts";
-import { keepsLogs, logLimitBytes } from "../../schema/log-lines.ts";
-import type { Resizable } from "../../schema/members.ts";
-import { expressionsOf } from "../../schema/observe.ts";
-import { withDeclaredZones } from "../../schema/placement.ts";
+import type { FaultNeed } from "../../schema/faults/definition.ts";
+import { countOfShare, faultTraits, kindNeeds } from "../../schema/faults/faults.ts";
+import { linkFaults, shapeOf } from "../../schema/faults/link-faults.ts";
+import { type AwaitedEvent, occurrences } from "../../schema/faults/timing.ts";
+import { planProfile } from "../../schema/links/profiles.ts";
+import { keepsLogs, logLimitBytes } from "../../schema/logs/member-logs.ts";
+import { expressionsOf } from "../../schema/observe/observe.ts";
+import { withDeclaredZones } from "../../schema/placement/declared-zones.ts";
 import {
   type Endpoint,
   type PlannedFault,
   type PlannedUpgrade,
   type RunSpec,
   runSpecVersion,
-} from "../../schema/run.ts";
-import { levelsOf } from "../../schema/schedule.ts";
+} from "../../schema/run/spec.ts";
+import { overheadLimitMs } from "../../schema/run/time-limits.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { overheadLimitMs } from "../../schema/time-limits.ts";
-import { upgraded, versionText } from "../../schema/upgrades.ts";
+import { levelsOf } from "../../schema/workload/schedule.ts";
 import { prometheusUrl } from "../observability/names.ts";
 
 /** Addresses, members and roles that a run learns from network and conductor. */
@@ -112,7 +112,12 @@ function planActions(experiment: Experiment, { endpoints, programOf }: RunPlace,
     const earlier = before.filter((one) => one !== version);
     before.push(version);
     return {
-      ...{ kind: "upgrade", ...start, pods: pods.toReversed(), oneWay, version, before: earlier },
+      kind: "upgrade",
+      ...start,
+      pods: pods.toReversed(),
+      oneWay,
+      version,
+      before: earlier,
       program: programOf?.(section) ?? { image: String(upgrade.image) },
       ...(members !== undefined && { members }),
     };

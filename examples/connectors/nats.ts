@@ -16,7 +16,8 @@ export const connect: CustomConnector["connect"] = async ({ host, port }) => {
     connections.set(host, connection);
   }
   const manager = await jetstreamManager(connection, { checkAPI: false, timeout: 2_000 });
-  const [client, { streams }] = [manager.jetstream(), manager];
+  const client = manager.jetstream();
+  const { streams } = manager;
   return {
     create: () => streams.add({ name: stream, subjects: [stream], num_replicas: 3 }),
     publish: ({ value }) => client.publish(stream, value),

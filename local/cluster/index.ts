@@ -45,7 +45,8 @@ export interface ClusterInfo {
 }
 
 /** Time for one answer of a cluster that is well, and of one that is waited for. */
-const [promptAnswerMs, slowAnswerMs] = [2_000, 10_000];
+const promptAnswerMs = 2_000;
+const slowAnswerMs = 10_000;
 
 /**
  * Makes sure that a cluster runs: does nothing when it does, repairs or starts it when it does not, makes it when there

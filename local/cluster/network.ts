@@ -69,8 +69,16 @@ function peerName(link: Link): string {
 export async function reserve(ip: string, link: Link, id: string): Promise<void> {
   if ((await usedLinks(ip)).has(link.index)) throw new LinkTaken(link, "an interface uses one of them");
   const made = await exec(ip, [
-    ...["link", "add", link.hostInterface, "address", hardwareAddress(id), "type", "veth"],
-    ...["peer", "name", peerName(link)],
+    "link",
+    "add",
+    link.hostInterface,
+    "address",
+    hardwareAddress(id),
+    "type",
+    "veth",
+    "peer",
+    "name",
+    peerName(link),
   ]);
   if (made.code !== 0) {
     if (made.stderr.includes("File exists")) throw new LinkTaken(link, "another cluster claimed them first");

@@ -1,6 +1,6 @@
 import { EnvironmentError } from "../../schema/errors.ts";
 import { exec } from "../../toolchain/exec.ts";
-import { installHint } from "../../toolchain/packages.ts";
+import { installHint } from "../../toolchain/install/packages.ts";
 import type { ToolSpec } from "../../toolchain/tool-spec.ts";
 import { tools } from "../../toolchain/versions.ts";
 import { cgroupLayout } from "./cgroups.ts";
@@ -35,8 +35,17 @@ const probes: readonly { readonly feature: string; readonly script: string; read
 ];
 
 const unshare = [
-  ...["--mount", "--net", "--pid", "--uts", "--ipc", "--fork", "--propagation", "private"],
-  ...["--", "/bin/sh", "-c"],
+  "--mount",
+  "--net",
+  "--pid",
+  "--uts",
+  "--ipc",
+  "--fork",
+  "--propagation",
+  "private",
+  "--",
+  "/bin/sh",
+  "-c",
 ];
 
 /**

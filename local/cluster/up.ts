@@ -16,6 +16,7 @@ import { tellFileSystems } from "./file-systems.ts";
 import { containerdAnswers, importArchives } from "./images.ts";
 import { enterCommand, startInit } from "./init.ts";
 import { writeKubeconfig } from "./kubeconfig.ts";
+import { machineTraits } from "./machine-traits.ts";
 import { attach, freeLinks, LinkTaken, reserve } from "./network.ts";
 import type { ClusterPaths } from "./paths.ts";
 import { hangMs, type ProcessIdentity, signal as sendSignal, waitUntil } from "./processes.ts";
@@ -30,7 +31,6 @@ import {
   writeService,
 } from "./services.ts";
 import { type ClusterState, writeState } from "./state.ts";
-import { machineTraits } from "./traits.ts";
 
 /** Inputs of a boot. */
 export interface BootContext {

@@ -43,7 +43,8 @@ export async function anchorBatch(queue: Queue, chain: Chain, batchSize = 1_024)
   const newest = [...new Map(batch.map((request) => [request.streamId, request])).values()];
   if (newest.length === 0) return;
   const tree = await merkleTree(newest.map(({ cid }) => CID.parse(cid)));
-  const [chainId, { txHash, blockNumber }] = [await chain.id(), await chain.anchor(tree.root)];
+  const chainId = await chain.id();
+  const { txHash, blockNumber } = await chain.anchor(tree.root);
   const proof = await blockOf({ chainId, root: tree.root, txHash: transactionCid(txHash), txType: "f(bytes32)" });
   const atMs = Date.now();
   const anchored = await Promise.all(

@@ -52,8 +52,11 @@ function presented({ cid, streamId, atMs, end }: AnchorRequest): object {
       return { ...common, status: "REPLACED", message: "A newer tip of the stream was anchored instead." };
     case "anchored":
       return {
-        ...{ ...common, status: "COMPLETED", message: "CID successfully anchored." },
-        ...{ anchorCommit: { cid: end.anchorCid }, witnessCar: end.witness },
+        ...common,
+        status: "COMPLETED",
+        message: "CID successfully anchored.",
+        anchorCommit: { cid: end.anchorCid },
+        witnessCar: end.witness,
       };
   }
 }

@@ -16,7 +16,8 @@ const log = (message: string, details: object = {}): void =>
 
 async function main(): Promise<number> {
   const method = required("BOOTSTRAP_METHOD") as Method;
-  const [n, seed] = [Number(required("BOOTSTRAP_N")), Number(process.env.BOOTSTRAP_SEED ?? "0")];
+  const n = Number(required("BOOTSTRAP_N"));
+  const seed = Number(process.env.BOOTSTRAP_SEED ?? "0");
   if (!methods.includes(method) || !Number.isInteger(n) || n < 1 || !Number.isInteger(seed)) {
     log("BOOTSTRAP_METHOD, BOOTSTRAP_N or BOOTSTRAP_SEED cannot be used", { method, n, seed, methods });
     return 3;

@@ -19,8 +19,13 @@ export function openSshPrivateKey({ seed, publicKey }: KeyPair): string {
   const padding = Buffer.from([1, 2, 3, 4, 5]); // to a multiple of eight
   const secret = Buffer.concat([Buffer.alloc(8), type, field(publicKey), pair, field(""), padding]);
   const bytes = Buffer.concat([
-    ...[Buffer.from("openssh-key-v1\0"), field("none"), field("none"), field(""), uint32(1)],
-    ...[field(Buffer.concat([type, field(publicKey)])), field(secret)],
+    Buffer.from("openssh-key-v1\0"),
+    field("none"),
+    field("none"),
+    field(""),
+    uint32(1),
+    field(Buffer.concat([type, field(publicKey)])),
+    field(secret),
   ]);
   const lines = bytes.toString("base64").match(/.{1,70}/g) ?? [];
   return ["-----BEGIN OPENSSH PRIVATE KEY-----", ...lines, "-----END OPENSSH PRIVATE KEY-----", ""].join("\n");

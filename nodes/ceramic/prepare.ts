@@ -68,7 +68,8 @@ function partners(peers: readonly Peer[], index: number): Peer[] {
   const kept = required("CERAMIC_PEERING");
   if (kept === "none") return [];
   if (kept === "all") return peers.filter((_, other) => other !== index);
-  const [n, seed] = [Number(required("BOOTSTRAP_N")), Number(required("BOOTSTRAP_SEED"))];
+  const n = Number(required("BOOTSTRAP_N"));
+  const seed = Number(required("BOOTSTRAP_SEED"));
   return edges(required("BOOTSTRAP_METHOD") as Method, n, peers.length, seed)
     .filter(({ from }) => from === index)
     .flatMap(({ to }) => peers[to] ?? []);

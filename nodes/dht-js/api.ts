@@ -37,7 +37,8 @@ class Refusal extends Error {
 /** Largest request body in bytes. */
 const bodyLimit = 2 ** 20;
 /** Codes of raw content and of SHA-256 in the table of multicodec. */
-const [raw, sha256] = [0x55, 0x12];
+const raw = 0x55;
+const sha256 = 0x12;
 
 const provideBody = z.object({ Content: z.union([z.base64(), z.array(z.int().min(0).max(255))]) });
 const retrieveBody = z.object({});
@@ -57,8 +58,14 @@ export function apiOf(lookups: Lookups, unready: () => string | undefined): Requ
     durations.add(step === "provide" ? "provide_duration" : "retrieval_ttfpr", schedulerOf(request), outcome);
     const measured = { Duration: Math.max(1, Math.round(outcome.durationMs * 1e6)), Error: outcome.failure };
     respond(response, 200, {
-      ...{ CID: cid, ...measured, RoutingTableSize: lookups.tableSize, Measurements: [{ Step: step, ...measured }] },
-      ...{ PeersAsked: outcome.peersAsked, Hops: outcome.hops, Records: outcome.records, Provider: outcome.provider },
+      CID: cid,
+      ...measured,
+      RoutingTableSize: lookups.tableSize,
+      Measurements: [{ Step: step, ...measured }],
+      PeersAsked: outcome.peersAsked,
+      Hops: outcome.hops,
+      Records: outcome.records,
+      Provider: outcome.provider,
     });
   };
 

@@ -35,7 +35,8 @@ export function closeEnvelope(kind: string, body: unknown, own: KeyPair, to: str
  * @throws Problem 401 when it is not for this key, not by its sender, or not of this kind.
  */
 export function openEnvelope(kind: string, envelope: Envelope, own: KeyPair): unknown {
-  const [from, nonce] = [fromBase64(envelope.from), fromBase64(envelope.nonce)];
+  const from = fromBase64(envelope.from);
+  const nonce = fromBase64(envelope.nonce);
   if (envelope.to !== toBase64(own.publicKey)) {
     throw new Problem(
       401,

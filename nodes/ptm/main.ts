@@ -27,8 +27,14 @@ async function serve(config: Config): Promise<void> {
   ];
   const [peer, client, node] = servers.map(addressOf);
   log("info", "the private-transaction manager serves: a stand-in for Constellation and Tessera", {
-    ...{ version, mode, ordinal, publicKey: toBase64(keys.publicKey), payloads: await store.count() },
-    ...{ peer, client, node },
+    version,
+    mode,
+    ordinal,
+    publicKey: toBase64(keys.publicKey),
+    payloads: await store.count(),
+    peer,
+    client,
+    node,
   });
 
   for (const signal of ["SIGTERM", "SIGINT"] as const) {

@@ -106,9 +106,15 @@ export async function sendContract(node: JsonRpcProvider, deployer: Wallet): Pro
 export async function readStanding(node: JsonRpcProvider, address: string): Promise<Standing> {
   const { race, finished, winner, jackpot, bets } = (await read(node, address, "standing")).toObject();
   return {
-    ...{ race: Number(race), finished, winner: Number(winner), jackpot: Number(jackpot) },
+    race: Number(race),
+    finished,
+    winner: Number(winner),
+    jackpot: Number(jackpot),
     bets: bets.map(({ player, horse, amount, ready }: Result) => ({
-      ...{ player, horse: Number(horse), amount: Number(amount), ready },
+      player,
+      horse: Number(horse),
+      amount: Number(amount),
+      ready,
     })),
   };
 }
@@ -186,7 +192,8 @@ interface Unsigned {
 }
 
 async function send(node: JsonRpcProvider, wallet: Wallet, unsigned: Unsigned): Promise<string> {
-  const [gasPrice, chainId] = [await node.send("eth_gasPrice", []), await node.send("eth_chainId", [])];
+  const gasPrice = await node.send("eth_gasPrice", []);
+  const chainId = await node.send("eth_chainId", []);
   const raw = await wallet.signTransaction({ type: 0, chainId, gasPrice, gasLimit, value: 0, ...unsigned });
   try {
     return await node.send("eth_sendRawTransaction", [raw]);

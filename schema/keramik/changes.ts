@@ -1,6 +1,6 @@
+import { segmentsOf } from "../advice/zod-issues.ts";
 import { InputError } from "../errors.ts";
 import { keysAt, writtenJsonSchema } from "../json-schema.ts";
-import { segmentsOf } from "../zod-issues.ts";
 import { type Resource, schemas } from "./resources.ts";
 
 /** Resources that make one experiment. */

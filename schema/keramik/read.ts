@@ -1,9 +1,9 @@
 import type { z } from "zod";
-import { joinDocuments } from "../documents.ts";
+import { type Path, parseOptions, pathText, problemsOf, segmentsOf } from "../advice/zod-issues.ts";
 import { InputError, nameSome, type Problem, refusal } from "../errors.ts";
+import { type Locate, placed } from "../files/source-positions.ts";
+import { joinDocuments } from "../files/yaml-documents.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
-import { type Locate, placed } from "../positions.ts";
-import { type Path, parseOptions, pathText, problemsOf, segmentsOf } from "../zod-issues.ts";
 import { type Chosen, changeFields } from "./changes.ts";
 import { type Assumed, convertKeramik, type Remark } from "./convert.ts";
 import type { KeramikNetwork } from "./network.ts";

@@ -1,7 +1,7 @@
 import { isAlias, isMap, isPair, isScalar, isSeq, stringify, visit } from "yaml";
 import { z } from "zod";
-import type { YamlDocument } from "../documents.ts";
-import type { Path } from "../zod-issues.ts";
+import type { Path } from "../advice/zod-issues.ts";
+import type { YamlDocument } from "../files/yaml-documents.ts";
 import { networkSchema } from "./network.ts";
 import { simulationSchema } from "./simulation.ts";
 

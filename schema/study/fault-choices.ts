@@ -1,11 +1,11 @@
 import { checkersOf } from "../../checkers/index.ts";
+import { yamlText } from "../advice/fixes.ts";
 import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems } from "../experiment-problems.ts";
-import { faultTraits, type WrittenFaultKind } from "../faults.ts";
-import { yamlText } from "../fix-text.ts";
+import { faultTraits, type WrittenFaultKind } from "../faults/faults.ts";
+import { linkFaultKinds } from "../faults/link-faults.ts";
 import { isNode, type JsonSchema, nodesAt, writtenJsonSchema } from "../json-schema.ts";
-import { linkFaultKinds } from "../link-faults.ts";
 import { type AnySystem, systemOf } from "../systems/index.ts";
 import { twinPartitions } from "./twin-partitions.ts";
 
@@ -69,7 +69,9 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
           const fault = { kind, ...place.fields, ...own };
           return {
             name: [kind, place.name, name].filter((part) => part !== "").join(" "),
-            ...{ fault, forgets, lasts },
+            fault,
+            forgets,
+            lasts,
             ...(!lasts && "for" in fields && system.hasBlocks && { mayLast: true }),
             ...(place.separatesTwins && { separatesTwins: true }),
             rank: (canLoseData && isReplaced ? (place.crashRank ?? place.rank) : place.rank) + 2 * search.rank,
@@ -158,7 +160,8 @@ function latePlace({ network }: Experiment, { validators, members }: AnySystem):
 function twinPlaces({ validators }: AnySystem): Place[] {
   if (!validators?.twins.length) return [];
   const others = twinPartitions(validators).map((sides, position) => ({
-    ...{ name: sides.join(" | "), rank: position / 4 },
+    name: sides.join(" | "),
+    rank: position / 4,
     fields: { links: { between: sides.map((ordinals) => ({ ordinals })) } },
   }));
   const places = [{ name: "twins", rank: -1, fields: { links: "twins" } }, ...others];

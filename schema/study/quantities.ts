@@ -22,7 +22,8 @@ const pattern = /^(\d+(?:\.\d+)?)(\D*)$/;
 export function searchRange(written: NonNullable<Study["find"]>): SearchRange | null {
   const [from, to] = [written.from, written.to].map((end) => pattern.exec(String(end)));
   if (from == null || to == null || from[2] !== to[2]) return null;
-  const [low, high] = [Number(from[1]), Number(to[1])];
+  const low = Number(from[1]);
+  const high = Number(to[1]);
   if (!(low > 0 && low < high)) return null;
   const isCount = from[2] === "" && Number.isInteger(low) && Number.isInteger(high);
   const text = (value: number): string => `${isCount ? Math.round(value) : Number(value.toPrecision(3))}${from[2]}`;

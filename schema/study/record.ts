@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { runRecordSchema } from "../comparison.ts";
-import { objectiveResultSchema, verdicts } from "../summary.ts";
-import { seenSchema } from "./break.ts";
+import { runRecordSchema } from "../results/comparison.ts";
+import { objectiveResultSchema, verdicts } from "../results/summary.ts";
+import { seenSchema } from "./fault-search.ts";
 
 /** Version of study.json; fields are only ever added to it. */
 export const studyRecordVersion = "orrery/study-record/v1";

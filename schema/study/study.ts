@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { breakSchema } from "./break.ts";
+import { breakSchema } from "./fault-search.ts";
 
 /** Version of the study file this program reads. */
 export const studySchemaVersion = "orrery/study/v1";

@@ -1,4 +1,4 @@
-import { sidesOf, type Validators } from "../validators.ts";
+import { sidesOf, type Validators } from "../network/validators.ts";
 
 type Sides = readonly [number[], number[]];
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { orMore } from "../fixes.ts";
-import { plainText } from "../plain-text.ts";
+import { orMore } from "../advice/fixes.ts";
+import { plainText } from "../files/plain-text.ts";
 import { cpuSchema, formatCpu, sizeSchema } from "../units.ts";
 
 const imageSchema = z.string().min(1);

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { networkLinks } from "../link-profiles.ts";
+import { networkLinks } from "../links/profiles.ts";
 import { ceramicGroupSchema } from "./ceramic-group.ts";
 import { nodeSelectorTerms, secretPath } from "./system.ts";
 

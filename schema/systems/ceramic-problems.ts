@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import { type Finding, orMore } from "../fixes.ts";
+import { type Finding, orMore } from "../advice/fixes.ts";
 import { type CeramicSection, ceramicGroups, hasOwnAnchors, isPublic, mostPeers } from "./ceramic-network.ts";
 import type { ceramicParameters } from "./ceramic-workload.ts";
 import type { Load } from "./system.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { usualFaults, volumeFaults } from "../faults.ts";
+import { usualFaults, volumeFaults } from "../faults/faults.ts";
 import {
   type CeramicSection,
   ceramicNetwork,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { expressionField, Language } from "../expressions.ts";
+import { expressionField, Language } from "../expressions/templates.ts";
 import { durationSchema } from "../units.ts";
 import { answerLanguage, checkRequest, requestFields, uses } from "./custom-requests.ts";
 

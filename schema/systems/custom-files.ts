@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import type { Finding } from "../fixes.ts";
+import type { Finding } from "../advice/fixes.ts";
 import type { PodSection } from "./custom-pods.ts";
 
 type Files = PodSection["files"];

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { assembledImage, assemblySchema } from "../assembled-image.ts";
-import { Language, templateField } from "../expressions.ts";
-import { folderImage } from "../folder-image.ts";
-import { plainText } from "../plain-text.ts";
+import { Language, templateField } from "../expressions/templates.ts";
+import { plainText } from "../files/plain-text.ts";
+import { assembledImage, assemblySchema } from "../images/assembled-image.ts";
+import { folderImage } from "../images/folder-image.ts";
 import { cpuSchema, sizeSchema } from "../units.ts";
 import { type NeededSecret, secretPath } from "./system.ts";
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { bracedNumber, digitsInBraces } from "../exact-numbers.ts";
-import { expressionField, Language, templateField } from "../expressions.ts";
+import { expressionField, Language, templateField } from "../expressions/templates.ts";
+import { bracedNumber, digitsInBraces } from "../files/exact-numbers.ts";
 import { durationSchema } from "../units.ts";
 
 /** Variables of a request: the key and the value of the operation. */
@@ -9,8 +9,11 @@ export const requestLanguage = new Language({ key: "string", value: "string" });
 export const answerLanguage = new Language({ status: "int", body: "string", json: "dyn" });
 /** Variables of `transaction`: those of the request and those of the answer. */
 export const transactionLanguage = new Language({
-  ...{ key: "string", value: "string" },
-  ...{ status: "int", body: "string", json: "dyn" },
+  key: "string",
+  value: "string",
+  status: "int",
+  body: "string",
+  json: "dyn",
 });
 
 const methods = ["get", "put", "post", "delete", "patch"] as const;

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { Language, templateField } from "../expressions.ts";
-import type { Finding } from "../fixes.ts";
-import { setupPath } from "../setup.ts";
+import type { Finding } from "../advice/fixes.ts";
+import { Language, templateField } from "../expressions/templates.ts";
+import { setupPath } from "../network/setup.ts";
 import { absolutePath, image, type PodSection, podLists } from "./custom-pods.ts";
 
 /** The setup command runs once for the whole network, so its placeholders cannot refer to a current pod. */

@@ -1,6 +1,5 @@
-import { yamlText } from "../fix-text.ts";
-import { type Finding, Sample } from "../fixes.ts";
-import { restartLoopWarnings } from "../restart-loops.ts";
+import { type Finding, Sample, yamlText } from "../advice/fixes.ts";
+import { restartLoopWarnings } from "../logs/restart-loops.ts";
 import { type PodSection, podLanguage } from "./custom-pods.ts";
 
 /** A text that a program gets. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { type Finding, found } from "../fixes.ts";
-import { mostPods } from "../member-pods.ts";
-import { twinsOfProblem, twinsOfSchema, type Validators, weightsSchema } from "../validators.ts";
+import { type Finding, found } from "../advice/fixes.ts";
+import { mostPods } from "../network/member-pods.ts";
+import { twinsOfProblem, twinsOfSchema, type Validators, weightsSchema } from "../network/validators.ts";
 
 export const twinsSchema = z
   .strictObject({

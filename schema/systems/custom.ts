@@ -1,11 +1,11 @@
 import { z } from "zod";
-import { usualFaults, volumeFaults } from "../faults.ts";
-import { type Finding, orMore } from "../fixes.ts";
-import { networkLinks } from "../link-profiles.ts";
-import { mostPods } from "../member-pods.ts";
-import { upgradeWith } from "../upgrades.ts";
-import { weightsSchema } from "../validators.ts";
-import { valueSizeSchema } from "../value-sizes.ts";
+import { upgradeWith } from "../actions/upgrades.ts";
+import { type Finding, orMore } from "../advice/fixes.ts";
+import { usualFaults, volumeFaults } from "../faults/faults.ts";
+import { networkLinks } from "../links/profiles.ts";
+import { mostPods } from "../network/member-pods.ts";
+import { weightsSchema } from "../network/validators.ts";
+import { valueSizeSchema } from "../workload/value-sizes.ts";
 import { chainRequestsIn, chainSchema } from "./custom-chain.ts";
 import { fileWarnings, sizeProblems } from "./custom-files.ts";
 import {
@@ -102,7 +102,9 @@ export const custom = defineSystem({
       validators: validatorsIn(section),
       writes: names(({ writes, deletes, transaction }) => writes ?? deletes ?? transaction),
       judged: {
-        ...{ lost_writes: reads.length > 0 ? writes : [], linearizable: latest, replication: [] },
+        lost_writes: reads.length > 0 ? writes : [],
+        linearizable: latest,
+        replication: [],
         lost_transactions: names(({ transaction }) => transaction),
         ...((chain as Partial<Section["chain"]>)?.block?.entry !== undefined && {
           lost_entries: names(({ transaction }) => transaction),
@@ -149,7 +151,11 @@ export const custom = defineSystem({
     .prefault({})
     .meta({ description: "The keys and values that operations use." }),
   client: ({ operations, ports, ready, role, connector, chain, prepare }) => ({
-    ...{ operations, ports: portsFor("TCP", ports), ready, role, connector },
+    operations,
+    ports: portsFor("TCP", ports),
+    ready,
+    role,
+    connector,
     ...(prepare && { prepare }),
     ...(chain && { chain: { head: chain.head, block: chain.block, final: chain.final } }),
   }),

@@ -1,11 +1,11 @@
 import { z } from "zod";
-import { sampledKeysOf, sampledShare } from "../../checkers/durability/sample-size.ts";
-import { usualFaults, volumeFaults } from "../faults.ts";
-import { type Finding, orLess, orMore } from "../fixes.ts";
-import { networkLinks } from "../link-profiles.ts";
-import { levelsOf, scheduleOf } from "../schedule.ts";
+import { type Finding, orLess, orMore } from "../advice/fixes.ts";
+import { usualFaults, volumeFaults } from "../faults/faults.ts";
+import { networkLinks } from "../links/profiles.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
-import { averageSize, type ValueSizes, valueSizeSchema } from "../value-sizes.ts";
+import { sampledKeysOf, sampledShare } from "../workload/key-sample.ts";
+import { levelsOf, scheduleOf } from "../workload/schedule.ts";
+import { averageSize, type ValueSizes, valueSizeSchema } from "../workload/value-sizes.ts";
 import { defineSystem, keyDistribution, type Load, nodeSelectorTerms } from "./system.ts";
 
 export const kvMembers = { least: 2, most: 9 };

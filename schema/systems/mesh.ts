@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { usualFaults } from "../faults.ts";
-import { type Finding, found, orMore } from "../fixes.ts";
-import { networkLinks } from "../link-profiles.ts";
-import { mostPods } from "../member-pods.ts";
+import { type Finding, found, orMore } from "../advice/fixes.ts";
+import { usualFaults } from "../faults/faults.ts";
+import { networkLinks } from "../links/profiles.ts";
+import { mostPods } from "../network/member-pods.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
 import { defineSystem, type Load, nodeSelectorTerms, secretPath } from "./system.ts";
 

@@ -1,5 +1,5 @@
 import type { Problem } from "../errors.ts";
-import type { Endpoint } from "../run.ts";
+import type { Endpoint } from "../run/spec.ts";
 import { type QuorumSection as Network, quorumOf } from "./quorum-network.ts";
 
 /** The remaining nodes vote out those that leave, so there have to be enough of them for the chain to go on. */

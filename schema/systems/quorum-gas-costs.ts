@@ -1,4 +1,4 @@
-import { type Finding, orLess, orMore } from "../fixes.ts";
+import { type Finding, orLess, orMore } from "../advice/fixes.ts";
 import { formatBytes } from "../units.ts";
 import type { Load } from "./system.ts";
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { networkLinks } from "../link-profiles.ts";
+import { networkLinks } from "../links/profiles.ts";
+import { twinsOfSchema } from "../network/validators.ts";
 import { cpuSchema, durationSchema, sizeSchema } from "../units.ts";
-import { twinsOfSchema } from "../validators.ts";
 import { depthSchema, settleSchema } from "./custom-chain.ts";
 import { racecourseSchema } from "./quorum-racecourse.ts";
 import { nodeSelectorTerms } from "./system.ts";

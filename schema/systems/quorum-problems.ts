@@ -1,5 +1,5 @@
-import type { FaultKind } from "../faults.ts";
-import { type Finding, found, orLess, orMore, Sample, upTo } from "../fixes.ts";
+import { type Finding, found, orLess, orMore, Sample, upTo } from "../advice/fixes.ts";
+import type { FaultKind } from "../faults/faults.ts";
 import { gasProblems } from "./quorum-gas-costs.ts";
 import {
   combinations,

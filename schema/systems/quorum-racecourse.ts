@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Finding } from "../fixes.ts";
+import type { Finding } from "../advice/fixes.ts";
 
 /** Its port is that of the original's page. */
 export const racecoursePage = { name: "racecourse", port: 3000, setting: "racecourse" } as const;

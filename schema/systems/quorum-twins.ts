@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { type Finding, found } from "../fixes.ts";
-import { twinsOfProblem, type Validators } from "../validators.ts";
+import { type Finding, found } from "../advice/fixes.ts";
+import { twinsOfProblem, type Validators } from "../network/validators.ts";
 import { type QuorumSection, quorumNetwork, validatorsOf } from "./quorum-network.ts";
 
 const { shape } = quorumNetwork;

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { usualFaults, volumeFaults } from "../faults.ts";
-import { referenceLimitMs } from "../run.ts";
+import { usualFaults, volumeFaults } from "../faults/faults.ts";
+import { referenceLimitMs } from "../run/spec.ts";
 import { sizeSchema } from "../units.ts";
 import { changeProblems } from "./quorum-changes.ts";
 import { podCount, type QuorumSection, quorumNetwork, usesTessera, validatorsOf } from "./quorum-network.ts";

@@ -1,14 +1,14 @@
 import { z } from "zod";
 import type { CheckedSystem } from "../../checkers/index.ts";
+import type { Upgrade } from "../actions/upgrades.ts";
+import type { Finding } from "../advice/fixes.ts";
 import type { Edit, Problem } from "../errors.ts";
-import type { FaultKind, MemberFaultKind } from "../faults.ts";
-import type { Finding } from "../fixes.ts";
-import type { networkLinks } from "../link-profiles.ts";
-import type { MeasuredSystem } from "../metrics.ts";
-import type { Endpoint } from "../run.ts";
-import type { ChangingArrival } from "../schedule.ts";
-import type { Upgrade } from "../upgrades.ts";
-import type { Validators } from "../validators.ts";
+import type { FaultKind, MemberFaultKind } from "../faults/faults.ts";
+import type { networkLinks } from "../links/profiles.ts";
+import type { Validators } from "../network/validators.ts";
+import type { MeasuredSystem } from "../objectives/metrics.ts";
+import type { Endpoint } from "../run/spec.ts";
+import type { ChangingArrival } from "../workload/schedule.ts";
 
 /** The `workload` section as a system's own checks see it; durations in ms. */
 export interface Load<Parameters = unknown> {

@@ -7,12 +7,12 @@ import { namespaceOf } from "../../components/names.ts";
 import { planRun } from "../../components/workload/run-spec.ts";
 import { runToken } from "../../schema/derived-keys.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { runStatusSchema, runTokenHeader } from "../../schema/run.ts";
+import { runStatusSchema, runTokenHeader } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { FakeCluster } from "../../test/support/fake-nodes.ts";
 import { freePorts } from "../../test/support/ports.ts";
-import { SimulatedAgents } from "../../test/support/simulated-agents.ts";
-import { startKubeletProxy, startSharedStore } from "../../test/support/simulated-members.ts";
+import type { FakeCluster } from "../../test/support/stubs/fake-nodes.ts";
+import { SimulatedAgents } from "../../test/support/stubs/simulated-agents.ts";
+import { startKubeletProxy, startSharedStore } from "../../test/support/stubs/simulated-members.ts";
 import { measured, type Usage } from "./measure.ts";
 
 export const run = "20260115-120000";
@@ -30,7 +30,8 @@ export async function simulateRun(
     freePorts(1),
     agents.start(cluster.nodes),
   ]);
-  const [namespace, key] = [namespaceOf(experiment.name), randomBytes(32).toString("hex")];
+  const namespace = namespaceOf(experiment.name);
+  const key = randomBytes(32).toString("hex");
   const spec = planRun(experiment, run, {
     namespace,
     endpoints: Array.from({ length: systemOf(experiment.network).members(experiment.network) }, (_, ordinal) => {
@@ -46,13 +47,21 @@ export async function simulateRun(
   await cluster.server.send("POST", `/api/v1/namespaces/${namespace}/configmaps`, configMap);
 
   const conductor = measured(["workloads/conductor.ts"], {
-    ...{ ORRERY_DATA_DIR: folder, ORRERY_RUN_KEY_FILE: join(folder, "key"), ORRERY_NAMESPACE: namespace },
-    ...{ ORRERY_KUBERNETES_URL: proxy.url, ORRERY_KUBERNETES_TOKEN_FILE: join(folder, "token") },
-    ...{ ORRERY_HTTP_HOST: "127.0.0.1", ORRERY_HTTP_PORT: String(port), BENCHMARK_AGENTS: agents.addresses.join() },
+    ORRERY_DATA_DIR: folder,
+    ORRERY_RUN_KEY_FILE: join(folder, "key"),
+    ORRERY_NAMESPACE: namespace,
+    ORRERY_KUBERNETES_URL: proxy.url,
+    ORRERY_KUBERNETES_TOKEN_FILE: join(folder, "token"),
+    ORRERY_HTTP_HOST: "127.0.0.1",
+    ORRERY_HTTP_PORT: String(port),
+    BENCHMARK_AGENTS: agents.addresses.join(),
   });
   const driver = measured(["workloads/driver.ts"], {
-    ...{ ORRERY_RUN_SPEC: join(folder, "spec.json"), ORRERY_RUN_TOKEN_FILE: join(folder, "token") },
-    ...{ JOB_COMPLETION_INDEX: "0", POD_NAME: "driver", NODE_NAME: "node-0" },
+    ORRERY_RUN_SPEC: join(folder, "spec.json"),
+    ORRERY_RUN_TOKEN_FILE: join(folder, "token"),
+    JOB_COMPLETION_INDEX: "0",
+    POD_NAME: "driver",
+    NODE_NAME: "node-0",
   });
   const over = new AbortController();
   // The command polls the status at this rate, which is part of the conductor's work.

@@ -21,7 +21,8 @@ export function knownBugs(folder = "examples/known-bugs"): KnownBug[] {
       const file = join(folder, name);
       const text = readFileSync(file, "utf8");
       if (isStudy(text)) return [];
-      const [source, fixed] = [/^# Source: (\S+)$/m.exec(text)?.[1], /^# Fixed: --set '(.+)'$/m.exec(text)?.[1]];
+      const source = /^# Source: (\S+)$/m.exec(text)?.[1];
+      const fixed = /^# Fixed: --set '(.+)'$/m.exec(text)?.[1];
       if (source === undefined || fixed === undefined)
         throw new Error(`${file} needs the comments "# Source: <URL>" and "# Fixed: --set '<path>=<value>'".`);
       return { name: basename(name, ".yaml"), file, source, fixed };

@@ -22,7 +22,8 @@ export function isReproduced({ faulty, fixed }: Pick<Row, "faulty" | "fixed">, r
 
 /** Names the missed objectives and the violations, so that a run that failed for another reason than the bug stands out. */
 function sideText(runs: readonly Outcome[]): string {
-  const [failed, valid] = [failedRuns(runs), validRuns(runs)];
+  const failed = failedRuns(runs);
+  const valid = validRuns(runs);
   const missed = failed.flatMap(failuresOf);
   const notes = [...Map.groupBy(missed, String)].map(([metric, { length }]) => `\`${metric}\` in ${length}`);
   if (valid.length < runs.length) notes.push(`${runs.length - valid.length} more invalid`);

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -16,7 +17,11 @@ import { type JsonSchema, type Variation, variationsOf, vary } from "./variation
  */
 const [folder = ".", question = ""] = process.argv.slice(2);
 const root = resolve(folder);
-const module = async (path: string) => await import(pathToFileURL(join(root, path)).href);
+
+/** Imports a module of the checkout from its current path or, in an older checkout, from its earlier path. */
+async function module(path: string, earlierPath = path) {
+  return await import(pathToFileURL(join(root, existsSync(join(root, path)) ? path : earlierPath)).href);
+}
 
 /** A command as it can be called: its arguments, and its options with all their names. */
 interface Described {
@@ -38,7 +43,7 @@ const argumentText = (argument: Argument): string => {
 
 /** All commands, each loaded as if it were called. */
 async function commands(): Promise<Described> {
-  const { loadVerb, verbNames } = await module("cli/verbs.ts");
+  const { loadVerb, verbNames } = await module("cli/command-list.ts", "cli/verbs.ts");
   const loaded = await Promise.all(verbNames.map(async (name: string) => [name, describe(await loadVerb(name))]));
   return { arguments: [], options: ["-V, --version"], commands: Object.fromEntries(loaded) };
 }
@@ -75,7 +80,7 @@ async function accepted(): Promise<Record<string, Variation[]>> {
 
 /** Paths of all fields that a run's summary.json may have. */
 async function summary(): Promise<string[]> {
-  const { summarySchema } = await module("schema/summary.ts");
+  const { summarySchema } = await module("schema/results/summary.ts", "schema/summary.ts");
   const schema = z.toJSONSchema(summarySchema, { io: "input", unrepresentable: "any" });
   return [...new Set(fieldsOf(schema as JsonSchema, ""))].sort();
 }

@@ -9,7 +9,11 @@ import { OrreryHome } from "../../toolchain/home.ts";
 
 /** An experiment that a release deploys so that its state and its volumes can be recorded. */
 interface Deployment {
-  readonly experiment: { readonly name: string; readonly network: Readonly<Record<string, unknown>> };
+  readonly experiment: {
+    readonly name: string;
+    readonly network: Readonly<Record<string, unknown>>;
+    readonly [field: string]: unknown;
+  };
   /** Fields of the network that differ when it is first deployed. */
   readonly first?: Readonly<Record<string, unknown>>;
 }
@@ -23,24 +27,27 @@ const deployments: readonly Deployment[] = [
   {
     experiment: {
       ...small,
-      ...{ name: "released-kv", network: { system: "kv", replicas: 3, storage: "64Mi", cpu: "50m", memory: "64Mi" } },
-      ...{ workload: { operations: { put: 1, get: 3 }, arrival, phases, parameters: { keys: 100 } } },
-      ...{ objectives: [{ metric: "lost_writes", max: 0 }] },
+      name: "released-kv",
+      network: { system: "kv", replicas: 3, storage: "64Mi", cpu: "50m", memory: "64Mi" },
+      workload: { operations: { put: 1, get: 3 }, arrival, phases, parameters: { keys: 100 } },
+      objectives: [{ metric: "lost_writes", max: 0 }],
     },
   },
   {
     experiment: {
       ...small,
-      ...{ name: "released-quorum", network: { system: "quorum", nodes: 3, storage: "128Mi", cpu: "20m" } },
-      ...{ workload: { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases } },
+      name: "released-quorum",
+      network: { system: "quorum", nodes: 3, storage: "128Mi", cpu: "20m" },
+      workload: { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases },
     },
     first: { nodes: 2 }, // what grew since has a first block that lists fewer validators
   },
   {
     experiment: {
       ...small,
-      ...{ name: "released-ceramic", network: { system: "ceramic", replicas: 2 } },
-      ...{ workload: { operations: { create: 1 }, arrival: { rate: "2/s" }, phases } },
+      name: "released-ceramic",
+      network: { system: "ceramic", replicas: 2 },
+      workload: { operations: { create: 1 }, arrival: { rate: "2/s" }, phases },
     },
   },
 ];

@@ -8,7 +8,7 @@ import {
   type V1Pod,
 } from "@kubernetes/client-node";
 import { instanceLabel, isOurs } from "../../components/kubernetes/labels.ts";
-import type { Toleration } from "../../schema/placement-section.ts";
+import type { Toleration } from "../../schema/placement/section.ts";
 import { answered, serverVersion } from "../kube-client.ts";
 import { amount, type PodSpec, requestsOf, sum } from "./needs.ts";
 

@@ -1,7 +1,7 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { isAmd64Upstream, onlyArchitectureOf } from "../../images/image-architectures.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import { tolerationsOf } from "../../schema/placement.ts";
+import { tolerationsOf } from "../../schema/placement/declared-zones.ts";
 import type { Check } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { usableNodes } from "./free-capacity.ts";

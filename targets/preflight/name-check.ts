@@ -39,7 +39,8 @@ async function ownersOfOthers(
   names: readonly string[],
   experiment: string,
 ): Promise<ReadonlyMap<string, string>> {
-  const [core, rights] = [config.makeApiClient(CoreV1Api), config.makeApiClient(RbacAuthorizationV1Api)];
+  const core = config.makeApiClient(CoreV1Api);
+  const rights = config.makeApiClient(RbacAuthorizationV1Api);
   const others = { labelSelector: `${instanceLabel},${instanceLabel}!=${experiment}` };
   const lists = {
     Namespace: () => core.listNamespace(others),

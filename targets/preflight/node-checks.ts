@@ -1,10 +1,10 @@
 import type { V1Node } from "@kubernetes/client-node";
 import { nameSome } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import type { FaultNeed } from "../../schema/fault-definition.ts";
-import { type FaultKind, kindNeeds } from "../../schema/faults.ts";
-import { placesOf, readsZoneLabels, tolerationsOf } from "../../schema/placement.ts";
-import { partsOf, zoneLabel } from "../../schema/places.ts";
+import type { FaultNeed } from "../../schema/faults/definition.ts";
+import { type FaultKind, kindNeeds } from "../../schema/faults/faults.ts";
+import { placesOf, readsZoneLabels, tolerationsOf } from "../../schema/placement/declared-zones.ts";
+import { partsOf, zoneLabel } from "../../schema/placement/zones.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
 import { usableNodes } from "./free-capacity.ts";
 

@@ -1,6 +1,6 @@
 import { type KubeConfig, StorageV1Api, type V1PersistentVolume, type V1StorageClass } from "@kubernetes/client-node";
 import { ownFileSystem, volumeProvisioner } from "../../components/kubernetes/labels.ts";
-import { networkSelector } from "../../schema/member-pods.ts";
+import { networkSelector } from "../../schema/network/member-pods.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
 import { answered, coreApi } from "../kube-client.ts";
 

@@ -4,8 +4,8 @@ import { accountsFrom } from "../../nodes/racecourse/accounts.ts";
 import { Course, type Snapshot } from "../../nodes/racecourse/course.ts";
 import { type RunningServer, startServer } from "../../nodes/racecourse/server.ts";
 import { browser, seriousFindings } from "../support/browser.ts";
-import { type Chain, startChain } from "../support/chain.ts";
-import { betAs, openRacecourse, outcomeOf, readyAs } from "../support/racecourse.ts";
+import { type Chain, startChain } from "../support/chains/anvil.ts";
+import { betAs, openRacecourse, outcomeOf, readyAs } from "../support/chains/racecourse.ts";
 
 describe.skipIf(!browser.available)("in a browser, the racecourse", () => {
   let running: Browser;

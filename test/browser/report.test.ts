@@ -3,22 +3,24 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { overlayOfRuns, writeIndex, writeReports } from "../../analysis/report/files.ts";
+import { overlayOfRuns, writeIndex, writeReports } from "../../analysis/report/write-reports.ts";
 import { studyFolder, writeStudy } from "../../analysis/study/folders.ts";
 import { writeStudyReports } from "../../analysis/study/reports.ts";
 import { analyse, analyseRun } from "../../analysis/summary.ts";
 import { browser, seriousFindings, visit } from "../support/browser.ts";
-import { startAtMs } from "../support/operation-results.ts";
-import { type SimulatedPeers, writePeerTables } from "../support/peer-results.ts";
-import { makeRunFolder, type RunOptions } from "../support/results.ts";
-import { simulatedStudy } from "../support/studies.ts";
-import { tracesOf } from "../support/traces.ts";
+import { startAtMs } from "../support/results/operation-results.ts";
+import { type SimulatedPeers, writePeerTables } from "../support/results/peer-results.ts";
+import { makeRunFolder, type RunOptions } from "../support/results/results.ts";
+import { simulatedStudy } from "../support/results/studies.ts";
+import { tracesOf } from "../support/results/traces.ts";
 
 const short: RunOptions = { ratePerSecond: 100, warmupMs: 2_000, measureMs: 10_000, killAtMs: 4_000 };
 const outage = { fromMs: 4_002, forMs: 900, manner: "refused" } as const;
 const crowd = 100;
 const peers: SimulatedPeers = {
-  ...{ peers: 20, measureFromMs: startAtMs + 2_000, measureToMs: startAtMs + 12_000 },
+  peers: 20,
+  measureFromMs: startAtMs + 2_000,
+  measureToMs: startAtMs + 12_000,
   cut: { fromMs: startAtMs + 6_000, toMs: startAtMs + 9_000 },
 };
 

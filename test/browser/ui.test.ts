@@ -3,16 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { writeReports } from "../../analysis/report/files.ts";
+import { writeReports } from "../../analysis/report/write-reports.ts";
 import { studyFolder, writeStudy } from "../../analysis/study/folders.ts";
 import { writeStudyReports } from "../../analysis/study/reports.ts";
 import { analyse } from "../../analysis/summary.ts";
 import { type RunningPage, servePage } from "../../cli/ui/server.ts";
 import { browser, seriousFindings } from "../support/browser.ts";
-import { linesUntil, writeJournal } from "../support/journals.ts";
-import { makeRunFolder } from "../support/results.ts";
+import { linesUntil, writeJournal } from "../support/results/journals.ts";
+import { makeRunFolder } from "../support/results/results.ts";
+import { simulatedStudy } from "../support/results/studies.ts";
 import { openServed } from "../support/served-page.ts";
-import { simulatedStudy } from "../support/studies.ts";
 
 describe.skipIf(!browser.available)("in a browser, the pages of `orrery ui`", () => {
   let running: Browser;

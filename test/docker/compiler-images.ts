@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { nodePackage } from "../../images/parts.ts";
 import { compilerImages, images } from "../../images/table.ts";
 import { run } from "../../toolchain/exec.ts";
-import { unpackPackages } from "../../toolchain/packages.ts";
+import { unpackPackages } from "../../toolchain/install/packages.ts";
 import { importRoot, makeRoot, type Workshop } from "./root-image.ts";
 
 const libraries = ["libc6", "libgcc-s1", "libstdc++6"];

@@ -2,9 +2,9 @@ import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { connectionOf } from "../../kind/paths.ts";
-import { memberFaultKinds } from "../../schema/faults.ts";
-import { linkFaultKinds } from "../../schema/link-faults.ts";
-import { zoneLabel } from "../../schema/places.ts";
+import { memberFaultKinds } from "../../schema/faults/faults.ts";
+import { linkFaultKinds } from "../../schema/faults/link-faults.ts";
+import { zoneLabel } from "../../schema/placement/zones.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
@@ -14,7 +14,9 @@ import { domain, expectKilledLeader, makeWorkplace, pageStatus, type Workplace }
 /** A cluster of three nodes in three zones, made by kind. The last test stops one of them for good. */
 const cluster = `trial-${process.pid}`;
 const options = ["--target", "kind", "-T", `cluster=${cluster}`, "nodes=3"];
-const [controlPlane, worker, worker2] = [`${cluster}-control-plane`, `${cluster}-worker`, `${cluster}-worker2`];
+const controlPlane = `${cluster}-control-plane`;
+const worker = `${cluster}-worker`;
+const worker2 = `${cluster}-worker2`;
 const zones = { [controlPlane]: "a", [worker]: "b", [worker2]: "c" };
 const cometbft = resolve("examples/cometbft.yaml");
 const loadBegins = "drivers have joined";
@@ -78,7 +80,8 @@ describe("kind", () => {
   });
 
   test("every kind of fault is proved, on members that are selected by their zone and node", async () => {
-    const [file, mesh] = [await write("all", allFaults), await write("mesh", rewiredMesh)];
+    const file = await write("all", allFaults);
+    const mesh = await write("mesh", rewiredMesh);
     destroyAfterTest(mesh);
     const outcome = await measure(() => run(file));
     const members = await membersOf(file);

@@ -2,7 +2,7 @@ import { chmod, lstat, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { run } from "../../toolchain/exec.ts";
 import type { OrreryHome } from "../../toolchain/home.ts";
-import { mergeFolders, unpackPackages } from "../../toolchain/packages.ts";
+import { mergeFolders, unpackPackages } from "../../toolchain/install/packages.ts";
 
 /** The folders and settings for making images of a private engine. */
 export interface Workshop {

@@ -7,7 +7,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   test: {
     include: ["test/docker/**/*.test.ts"],
-    reporters: ["default", "./test/support/count-reporter.ts"],
+    reporters: ["default", "./test/support/runner/count-reporter.ts"],
     fileParallelism: false,
     testTimeout: 1_800_000,
     hookTimeout: 1_800_000,

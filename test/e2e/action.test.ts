@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { readSummary } from "../../analysis/earlier-summary.ts";
+import { readSummary } from "../../analysis/stored-summary.ts";
 import { runAction } from "../support/action.ts";
 import { removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";

@@ -6,8 +6,8 @@ import { loadExperiment, parseExperiment } from "../../schema/load.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
 import { execute, orrery } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { checkoutWithForgetfulStore } from "../support/forgetful-kv.ts";
 import { enduranceSeed, isFullLength } from "../support/level.ts";
+import { checkoutWithForgetfulStore } from "../support/stubs/forgetful-kv.ts";
 
 /** Known faults of networks; nothing tells the search where to look. */
 const known: readonly (readonly [what: string, example: string, finding: string])[] = [
@@ -65,7 +65,8 @@ describe.skipIf(!cluster.available)("a search for faults", () => {
         return JSON.parse(stdout);
       };
       const { found = [] } = await study({
-        ...{ experiment: resolve(`examples/${example}.yaml`), set: { "network.cpu": "100m" } },
+        experiment: resolve(`examples/${example}.yaml`),
+        set: { "network.cpu": "100m" },
         break: { with: ["kill", "pause", "partition", "delay"], for: "10m" },
       });
       expect(found.map(({ what }) => what)).toContain(finding);

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { conductorResultSchema } from "../../schema/results.ts";
+import { conductorResultSchema } from "../../schema/results/run-files.ts";
 import { removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { runExperiment } from "../support/run-experiment.ts";
@@ -37,7 +37,8 @@ exec httpd -f -p 8080
 test.skipIf(!cluster.available)(
   "members restart with the damage, and a fault without a file gives no verdict",
   async () => {
-    const [env, folder] = [cluster.environment(), await mkdtemp(join(tmpdir(), "orrery-corrupt-"))];
+    const env = cluster.environment();
+    const folder = await mkdtemp(join(tmpdir(), "orrery-corrupt-"));
     const file = join(folder, "experiment.yaml");
     await writeFile(file, experiment);
     await writeFile(join(folder, "start.sh"), start);

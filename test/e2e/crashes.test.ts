@@ -53,7 +53,9 @@ objectives:
 `;
 
 describe.skipIf(!cluster.available)("crashes", () => {
-  let [folder, file, results] = ["", "", ""];
+  let folder = "";
+  let file = "";
+  let results = "";
   let env: NodeJS.ProcessEnv;
   beforeAll(async () => {
     env = cluster.environment();
@@ -170,7 +172,8 @@ describe.skipIf(!cluster.available)("crashes", () => {
   test("a power failure of the whole cluster", { timeout: hourMs }, async () => {
     // Its data is on a file system of its own, which forgets what was not synced.
     const home = join(folder, "home");
-    const [disk, mounted] = [join(folder, "disk"), join(home, "clusters")];
+    const disk = join(folder, "disk");
+    const mounted = join(home, "clusters");
     const own = { ...env, ORRERY_HOME: home };
     const must = async (program: string, ...args: string[]) => {
       const { code, stderr } = await execute(program, args);

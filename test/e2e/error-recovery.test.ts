@@ -178,7 +178,8 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
 
   test("`gc` deletes a network whose time is over, with its data only when asked, and the stack begins anew", async () => {
     const file = await written(network);
-    const [place, core] = [{ name: `orrery-${name}` }, cluster.config().makeApiClient(CoreV1Api)];
+    const place = { name: `orrery-${name}` };
+    const core = cluster.config().makeApiClient(CoreV1Api);
     expect((await orrery(["up", file, "--set", "ttl=8h"], env)).code).toBe(0);
     const collect = async (...options: string[]) => {
       const { code, stdout, stderr } = await orrery(["gc", "--target", "local", "--json", ...options], env);

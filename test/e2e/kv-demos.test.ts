@@ -6,9 +6,9 @@ import { join, resolve } from "node:path";
 import { AppsV1Api, CoreV1Api, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { MemberLog } from "../../cli/kv/client.ts";
+import { eventually } from "../support/chains/quorum-nodes.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { eventually } from "../support/quorum-nodes.ts";
 import { shownSessions, typeAsShown } from "../support/shown-sessions.ts";
 
 /** The demos of docs/kv.md on one network, one after the other: the page says what is typed, and what it prints. */

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AppsV1Api, CoreV1Api, type KubeConfig, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type MembersState, membersSchema } from "../../schema/members.ts";
+import { type MembersState, membersSchema } from "../../schema/actions/membership-api.ts";
+import { eventually } from "../support/chains/quorum-nodes.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { requestPod } from "../support/pod-proxy.ts";
-import { eventually } from "../support/quorum-nodes.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Summary } from "../../schema/summary.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";

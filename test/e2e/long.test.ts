@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { writtenFault } from "../../analysis/break/schedule.ts";
+import { writtenFault } from "../../analysis/fault-search/schedule.ts";
 import { median } from "../../analysis/metrics/numbers.ts";
 import { enterCommand, findInit, pathOf } from "../../local/cluster/init.ts";
 import { leftoversOf } from "../../local/cluster/leftovers.ts";

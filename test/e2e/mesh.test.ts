@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { AppsV1Api, CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { namespaceOf } from "../../components/names.ts";
-import type { Summary } from "../../schema/summary.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { describeExtended } from "../support/extended.ts";
@@ -95,10 +95,8 @@ describe.skipIf(!cluster.available)("a mesh", () => {
 
   test("a delay of links is added once for each of them on the way, and nowhere else", async () => {
     const median = (pairs: string) => one(`SELECT median(p50_ms) FROM pairs WHERE ${pairs}`);
-    const [near, far] = [
-      await median("(writer, reader) IN ((0, 4), (4, 0))"),
-      await median("(writer, reader) IN ((4, 6), (6, 4))"),
-    ];
+    const near = await median("(writer, reader) IN ((0, 4), (4, 0))");
+    const far = await median("(writer, reader) IN ((4, 6), (6, 4))");
     const overOne = await median("(writer = 0 AND reader IN (1, 2, 3)) OR (reader = 0 AND writer IN (1, 2, 3))");
     const overTwo = await median("writer IN (1, 2, 3) AND reader IN (1, 2, 3)");
     const tolerance = addedMs / 10 + Math.min(far, addedMs / 2); // what a busy machine adds is in the others, too
@@ -160,7 +158,8 @@ describe.skipIf(!cluster.available)("a mesh", () => {
 
   test("links carried less than the network interfaces, which had probes and clients as well", async () => {
     const sum = (which: string) => one(`SELECT sum(sent) FROM link_use WHERE neighbour IS ${which}`);
-    const [links, interfaces] = [await sum("NOT NULL"), await sum("NULL")];
+    const links = await sum("NOT NULL");
+    const interfaces = await sum("NULL");
     expect(links).toBeLessThan(interfaces);
     expect(links).toBeGreaterThan(0);
     expect(await one("SELECT count(DISTINCT neighbour) FROM link_use WHERE peer = 5 AND sent > 0")).toBe(9);
@@ -169,7 +168,8 @@ describe.skipIf(!cluster.available)("a mesh", () => {
   describeExtended("after the run", () => {
     test("an image of one's own finds the user's Secret as files, unchanged", async () => {
       const config = cluster.config();
-      const [core, apps] = [config.makeApiClient(CoreV1Api), config.makeApiClient(AppsV1Api)];
+      const core = config.makeApiClient(CoreV1Api);
+      const apps = config.makeApiClient(AppsV1Api);
       const data = { licence: Buffer.from([0, 0xff, 0xfe, 0x80, 10]).toString("base64") };
       await core.createNamespacedSecret({ namespace: "default", body: { metadata: { name }, data } });
       try {

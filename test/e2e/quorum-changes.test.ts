@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AppsV1Api, CoreV1Api, type KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { eventually, QuorumNodes } from "../support/chains/quorum-nodes.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { eventually, QuorumNodes } from "../support/quorum-nodes.ts";
 
 /**
  * A chain of three validators on a real cluster: restarted, grown by a validator and an observer, made smaller by the
@@ -73,11 +73,9 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     const pods = config.makeApiClient(CoreV1Api);
     const pod = { name: "quorum-1", namespace };
     const uid = async () => (await pods.readNamespacedPod(pod)).metadata?.uid;
-    const [before, address, { number, hash }] = [
-      await uid(),
-      await chain.call(1, "istanbul_nodeAddress"),
-      await chain.block(1),
-    ];
+    const before = await uid();
+    const address = await chain.call(1, "istanbul_nodeAddress");
+    const { number, hash } = await chain.block(1);
     await pods.deleteNamespacedPod(pod);
     await eventually("another pod", uid, (now) => now !== before);
     await eventually(
@@ -90,7 +88,8 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
   });
 
   test("a fourth node joins the same chain, is voted in, and makes blocks; a fifth observes", async () => {
-    const [first, before] = [await chain.block(0, 0), await chain.block(0)];
+    const first = await chain.block(0, 0);
+    const before = await chain.block(0);
     await up(5, 4);
     for (const ordinal of [0, 3, 4]) expect(await chain.block(ordinal, 0)).toEqual(first);
     await chain.grows(0, before.number, 1);

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AppsV1Api, CoreV1Api, type KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { eventually, QuorumNodes } from "../support/chains/quorum-nodes.ts";
 import { removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { eventually, QuorumNodes } from "../support/quorum-nodes.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 

@@ -5,9 +5,9 @@ import { CoreV1Api, type KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { memberKey } from "../../components/kubernetes/identity.ts";
 import { purposeOf } from "../../components/quorum/keys.ts";
+import { type Block, eventually, QuorumNodes } from "../support/chains/quorum-nodes.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { type Block, eventually, QuorumNodes } from "../support/quorum-nodes.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 

@@ -8,10 +8,10 @@ import { z } from "zod";
 import { forwardPort } from "../../cli/cluster/forward.ts";
 import { nodeAt, readStanding } from "../../nodes/racecourse/contract.ts";
 import { browser } from "../support/browser.ts";
+import { QuorumNodes } from "../support/chains/quorum-nodes.ts";
+import { betAs, openRacecourse, outcomeOf, readyAs } from "../support/chains/racecourse.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { QuorumNodes } from "../support/quorum-nodes.ts";
-import { betAs, openRacecourse, outcomeOf, readyAs } from "../support/racecourse.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 

@@ -6,10 +6,10 @@ import { importImages } from "../../local/cluster/index.ts";
 import { clusterPaths } from "../../local/cluster/paths.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools } from "../../toolchain/toolchain.ts";
+import { eventually } from "../support/chains/quorum-nodes.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { requestPod } from "../support/pod-proxy.ts";
-import { eventually } from "../support/quorum-nodes.ts";
 import { deployReleased } from "../support/released-stack.ts";
 import { recordedPath, releasesToOpen } from "../support/releases.ts";
 

@@ -7,10 +7,10 @@ import { knownRecord } from "../../components/kubernetes/stored-data.ts";
 import { storedData } from "../../components/systems.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { changesOfData, deployedIn } from "../../targets/volumes.ts";
+import { eventually } from "../support/chains/quorum-nodes.ts";
 import { type CommandOutcome, execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { requestPod } from "../support/pod-proxy.ts";
-import { eventually } from "../support/quorum-nodes.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
@@ -21,12 +21,19 @@ import { expectVerdict } from "../support/verdict.ts";
 const name = `e2e-data-${process.pid}`;
 const namespace = `orrery-${name}`;
 const kv = (changes: object = {}) => ({
-  ...{ system: "kv", replicas: 2, storage: "128Mi", cpu: "50m", memory: "64Mi" },
+  system: "kv",
+  replicas: 2,
+  storage: "128Mi",
+  cpu: "50m",
+  memory: "64Mi",
   ...changes,
 });
 const experiment = (network: object, operation = "put", seed = 1): string =>
   JSON.stringify({
-    ...{ schema: "orrery/v1", name, seed, network },
+    schema: "orrery/v1",
+    name,
+    seed,
+    network,
     workload: { operations: { [operation]: 1 }, arrival: { rate: "1/s" }, phases: { measure: "1s" } },
   });
 

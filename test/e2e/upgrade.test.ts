@@ -20,10 +20,17 @@ const name = `e2e-upgrade-${process.pid}`;
 const namespace = `orrery-${name}`;
 const experiment = (actions: readonly object[], measure: string, faults: readonly object[] = []): string =>
   JSON.stringify({
-    ...{ schema: "orrery/v1", name, seed: 5, actions, faults },
+    schema: "orrery/v1",
+    name,
+    seed: 5,
+    actions,
+    faults,
     network: { system: "kv", replicas: 3, storage: "64Mi", memory: "64Mi" },
     workload: {
-      ...{ operations: { put: 1 }, arrival: { rate: "200/s" }, phases: { warmup: "3s", measure }, timeout: "30s" },
+      operations: { put: 1 },
+      arrival: { rate: "200/s" },
+      phases: { warmup: "3s", measure },
+      timeout: "30s",
       parameters: { keys: 2_000 },
     },
     objectives: [{ metric: "lost_writes", max: 0 }],

@@ -62,11 +62,13 @@ export async function kvMembers(program: string): Promise<Members> {
 /** Two peers of a mesh, and their coordinator. */
 export async function meshMembers(program: string): Promise<Members> {
   const begin = async (...args: readonly string[]) => {
-    const [peer, http] = [await freePort(), await freePort()];
+    const peer = await freePort();
+    const http = await freePort();
     return { peer, http, child: start(program, [...args, "--peer-port", `${peer}`, "--http-port", `${http}`]) };
   };
   const coordinator = await begin("coordinator", "--peers", "2", "--graph", "ring");
   const join = (name: string) => begin("peer", "--name", name, "--coordinator", `127.0.0.1:${coordinator.peer}`);
-  const [first, second] = [await join("mesh-0"), await join("mesh-1")];
+  const first = await join("mesh-0");
+  const second = await join("mesh-1");
   return await serving(first.http, [coordinator.child, first.child, second.child]);
 }

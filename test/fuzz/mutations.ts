@@ -23,7 +23,9 @@ export function malformed(examples: readonly string[], seed: number): string {
   let text = pick(examples);
   for (let changes = 1 + below(4); changes > 0; changes -= 1) {
     const [start, length] = placeIn(text, below);
-    const [before, part, after] = [text.slice(0, start), text.slice(start, start + length), text.slice(start + length)];
+    const before = text.slice(0, start);
+    const part = text.slice(start, start + length);
+    const after = text.slice(start + length);
     const other = pick(examples);
     text = pick([
       () => before + after,
@@ -43,7 +45,8 @@ export function malformed(examples: readonly string[], seed: number): string {
 /** A place in a text, mostly a word or a line: start and length. */
 function placeIn(text: string, below: (limit: number) => number): [number, number] {
   const at = below(text.length + 1);
-  const [kind, end] = [below(4), text.indexOf("\n", at)];
+  const kind = below(4);
+  const end = text.indexOf("\n", at);
   if (kind === 0) return [at, below(20)];
   if (kind === 1) return [at, end < 0 ? 1 : end + 1 - at];
   const pattern = kind === 2 ? /[\w.-]+/g : /[^\s{}[\],:"]+/g;

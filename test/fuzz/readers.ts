@@ -20,15 +20,15 @@ import { startServer } from "../../nodes/racecourse/server.ts";
 import { runToken } from "../../schema/derived-keys.ts";
 import { InputError } from "../../schema/errors.ts";
 import { loadExperiment, parseExperiment } from "../../schema/load.ts";
-import { runTokenHeader } from "../../schema/run.ts";
+import { runTokenHeader } from "../../schema/run/spec.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { Refused } from "../../workloads/conductor/refused.ts";
+import { Refused } from "../../workloads/conductor/request-error.ts";
 import { Runs } from "../../workloads/conductor/runs.ts";
 import type { RunDependencies } from "../../workloads/conductor/scheduled-faults.ts";
 import { createServer as createConductor } from "../../workloads/conductor/server.ts";
 import { examples } from "../support/examples.ts";
-import { makeRunFolder } from "../support/results.ts";
+import { makeRunFolder } from "../support/results/results.ts";
 import { kvMembers, type Members, meshMembers } from "./members.ts";
 import { malformed } from "./mutations.ts";
 
@@ -206,7 +206,8 @@ export const readers = {
 
   "private-transactions": async (): Promise<Reader> => {
     const folder = await temporary();
-    const [own, metrics] = [memberKeys("5e".repeat(32), 0), new Metrics()];
+    const own = memberKeys("5e".repeat(32), 0);
+    const metrics = new Metrics();
     const peersFile = join(folder, "peers.json");
     const publicKey = Buffer.from(own.publicKey).toString("hex");
     await writeFile(peersFile, JSON.stringify({ peers: [{ ordinal: 0, url: "http://127.0.0.1:9", publicKey }] }));

@@ -32,8 +32,12 @@ describe("a network of both implementations", () => {
     const urls = programs.map(([program = "", ...args], index) => {
       const [peerPort, httpPort] = ports.slice(2 * index);
       const environment = {
-        ...{ DHT_POD_NAME: `dht-${index}`, DHT_GROUP_KEY_FILE: join(folder, "group-key"), DHT_POD_IP: "127.0.0.1" },
-        ...{ DHT_PEER_PORT: String(peerPort), DHT_HTTP_PORT: String(httpPort), DHT_READY_PEERS: "2" },
+        DHT_POD_NAME: `dht-${index}`,
+        DHT_GROUP_KEY_FILE: join(folder, "group-key"),
+        DHT_POD_IP: "127.0.0.1",
+        DHT_PEER_PORT: String(peerPort),
+        DHT_HTTP_PORT: String(httpPort),
+        DHT_READY_PEERS: "2",
         DHT_BOOTSTRAP: `dht-0@localhost:${ports[0]}`,
       };
       processes.push(spawn(program, args, { env: environment, stdio: "ignore" }));

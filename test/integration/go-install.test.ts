@@ -4,14 +4,15 @@ import { dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { goInstallScript } from "../../images/assembled.ts";
 import { run } from "../../toolchain/exec.ts";
-import { runGoInstall } from "../../toolchain/go-build.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
+import { runGoInstall } from "../../toolchain/install/go-build.ts";
 
 let folder: string;
 
 /** Publishes version 1.0.0 of a module in the folder that serves as the module proxy. */
 async function publish(name: string, directives: string, files: Readonly<Record<string, string>>): Promise<void> {
-  const [cwd, versions] = [join(folder, name), join(folder, "proxy/example.com", name, "@v")];
+  const cwd = join(folder, name);
+  const versions = join(folder, "proxy/example.com", name, "@v");
   const mod = `module example.com/${name === "fork" ? "patched" : name}\ngo 1.21\n${directives}\n`;
   const listed = {
     [`${versions}/list`]: "v1.0.0",
@@ -48,7 +49,8 @@ afterAll(async () => {
 });
 
 async function install(program: string): Promise<string> {
-  const [home, bin] = [OrreryHome.fromEnvironment(), await mkdtemp(join(folder, "bin-"))];
+  const home = OrreryHome.fromEnvironment();
+  const bin = await mkdtemp(join(folder, "bin-"));
   await home.prepare();
   await runGoInstall(resolve(goInstallScript), program, bin, { home });
   return await run(join(bin, "node"), []);

@@ -2,10 +2,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { cargoBuild } from "../../images/cargo.ts";
-import type { Endpoint, RunSpec } from "../../schema/run.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { checkServer } from "../../workloads/mesh/conformance.ts";
-import { YjsPeer } from "../support/yjs-peer.ts";
+import { YjsPeer } from "../support/stubs/yjs-peer.ts";
 import { freePort, Stage, until } from "../unit/workloads/support/processes.ts";
 
 /** Real peers over loopback, with the real driver and conductor. */
@@ -20,7 +20,8 @@ beforeAll(async () => {
   const home = OrreryHome.fromEnvironment();
   const program = await cargoBuild("nodes/mesh", "orrery-mesh", { home });
   const start = async (...args: readonly string[]) => {
-    const [peerPort, httpPort] = [await freePort(), await freePort()];
+    const peerPort = await freePort();
+    const httpPort = await freePort();
     const ports = ["--peer-port", String(peerPort), "--http-port", String(httpPort)];
     children.push(spawn(program, [...args, ...ports], { stdio: "ignore" }));
     return { peerPort, httpPort };
@@ -52,7 +53,11 @@ afterAll(async () => {
 test("a driver gives real peers their plan, one moves meanwhile, and every write comes to every peer", async () => {
   const faults = [{ index: 0, kind: "rewire", atMs: 1_000, target: { ordinals: [2] } }] satisfies RunSpec["faults"];
   const spec = stage.publish({
-    ...{ experiment: "mesh", system: "mesh", operations: { read: 1, write: 1 }, endpoints: [...endpoints], faults },
+    experiment: "mesh",
+    system: "mesh",
+    operations: { read: 1, write: 1 },
+    endpoints: [...endpoints],
+    faults,
     arrival: { kind: "open", ratePerSecond: 20, process: "uniform" },
     phases: { warmupMs: 1_000, measureMs: 6_000, cooldownMs: 2_000 },
     parameters: { interval: 200, valueSize: 64, entries: 50 },

@@ -5,16 +5,16 @@ import { KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { agentObjects } from "../../components/workload/fault-agents.ts";
-import { faultSchema } from "../../schema/faults.ts";
-import { shapeOf } from "../../schema/link-faults.ts";
-import type { PlannedFault } from "../../schema/run.ts";
+import { faultSchema } from "../../schema/faults/faults.ts";
+import { shapeOf } from "../../schema/faults/link-faults.ts";
+import type { PlannedFault } from "../../schema/run/spec.ts";
 import { agentCheck } from "../../targets/preflight/link-access.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { Kubernetes } from "../../workloads/conductor/kubernetes.ts";
 import { ChaosMesh } from "../../workloads/conductor/network/chaos-mesh.ts";
-import { BareApiServer } from "../support/api-server.ts";
 import { execute } from "../support/cli.ts";
 import { goEnvironment } from "../support/go.ts";
+import { BareApiServer } from "../support/stubs/api-server.ts";
 
 /** Its CRDs come with the module. Its images are in no package registry, so the test plays its controller. */
 const chaosMeshModule = "github.com/chaos-mesh/chaos-mesh@v0.9.1-0.20260902003049-47411975a8cb";

@@ -2,7 +2,7 @@ import { cp, mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { verbNames } from "../../cli/verbs.ts";
+import { verbNames } from "../../cli/command-list.ts";
 import { run } from "../../toolchain/exec.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { execute } from "../support/cli.ts";

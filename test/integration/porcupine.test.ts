@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { isLinearizable } from "../../checkers/linearizability/search.ts";
 import { execute } from "../support/cli.ts";
 import { goEnvironment } from "../support/go.ts";
-import { type Register, simulateRegister } from "../support/register.ts";
+import { type Register, simulateRegister } from "../support/results/register.ts";
 
 const kinds: readonly Omit<Register, "seed">[] = [
   { accesses: 200, clients: 4, values: "unique", deletes: 0 },

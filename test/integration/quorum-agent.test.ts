@@ -11,7 +11,7 @@ import { documentsOf } from "../../components/quorum/quorum-plan.ts";
 import { quorum } from "../../schema/systems/quorum.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
-import { eventually } from "../support/quorum-nodes.ts";
+import { eventually } from "../support/chains/quorum-nodes.ts";
 
 /** The agent with real clients, one node each: first blocks are accepted, blocks are made, mistakes are named. */
 const key = (group: string): string => groupKey("01".repeat(32), "quorum", group);

@@ -13,9 +13,9 @@ import { quorum } from "../../schema/systems/quorum.ts";
 import type { QuorumSection } from "../../schema/systems/quorum-network.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
+import { eventually } from "../support/chains/quorum-nodes.ts";
 import { execute } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { eventually } from "../support/quorum-nodes.ts";
 
 /**
  * Members come and go while the chain goes on: the agent with real GoQuorum nodes, each in a network namespace of its own
@@ -41,7 +41,8 @@ async function ip(...args: readonly string[]): Promise<void> {
 
 /** A namespace with one address, linked to the bridge. */
 async function addSpace(ordinal: number): Promise<void> {
-  const [space, port] = [`${hub}-${ordinal}`, `v${ordinal}`];
+  const space = `${hub}-${ordinal}`;
+  const port = `v${ordinal}`;
   await ip("netns", "add", space);
   await ip("-n", space, "link", "add", "e0", "type", "veth", "peer", "name", port, "netns", hub);
   await ip("-n", space, "address", "add", `${addressOf(ordinal)}/24`, "dev", "e0");

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeAll, expect, test } from "vitest";
-import type { RunSpec } from "../../schema/run.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { quorumSeries } from "../../schema/systems/quorum-series.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
@@ -8,7 +8,7 @@ import type { Connector, MemberFeed, OperationContext, Outcome } from "../../wor
 import { seededRandom } from "../../workloads/core/random.ts";
 import { connect, role } from "../../workloads/quorum/connector.ts";
 import { decodeGet, encodeGet } from "../../workloads/quorum/storage-contract.ts";
-import { type ChainOptions, QuorumChain } from "../support/quorum-chain.ts";
+import { type ChainOptions, QuorumChain } from "../support/chains/quorum-chain.ts";
 
 /** The connector and the private-transaction manager with real GoQuorum nodes, all on loopback; needs no cluster. */
 let geth: string;
@@ -29,7 +29,11 @@ afterEach(async () => {
 async function start(options: Omit<ChainOptions, "geth">, operations: readonly string[]) {
   chain = await QuorumChain.start({ geth, ...options });
   const spec = {
-    ...{ run: "r1", experiment: "quorum", system: "quorum", seed: 7, workers: 1 },
+    run: "r1",
+    experiment: "quorum",
+    system: "quorum",
+    seed: 7,
+    workers: 1,
     operations: Object.fromEntries(operations.map((name) => [name, 1])),
     parameters: { keys: 1, valueSize: 40 },
     endpoints: chain.endpoints,
@@ -86,7 +90,9 @@ test.each(["tessera", "constellation"] as const)(
         payload: await running.chain.call<string>(node, "eth_getQuorumPayload", input),
       };
     };
-    const [first, second, third] = [await see(own), await see(partner), await see(stranger)];
+    const first = await see(own);
+    const second = await see(partner);
+    const third = await see(stranger);
     expect(Buffer.from(decodeGet(first.value) ?? []).toString()).toMatch(/^0-\w+\./);
     expect(second).toEqual(first);
     expect(first.payload.length).toBeGreaterThan(2);

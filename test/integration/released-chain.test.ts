@@ -9,9 +9,9 @@ import { z } from "zod";
 import { deployedOf } from "../../components/kubernetes/deployed.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
+import { eventually } from "../support/chains/quorum-nodes.ts";
 import { execute } from "../support/cli.ts";
 import { freePorts } from "../support/ports.ts";
-import { eventually } from "../support/quorum-nodes.ts";
 import { recorded, recordedPath, releasesToOpen } from "../support/releases.ts";
 
 /** A network of two nodes that grew to three, with the data that its first node left. */

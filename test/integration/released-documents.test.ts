@@ -11,9 +11,9 @@ import { placeProject } from "../../images/npm-project.ts";
 import { images } from "../../images/table.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
+import { eventually } from "../support/chains/quorum-nodes.ts";
 import { execute } from "../support/cli.ts";
 import { freePorts } from "../support/ports.ts";
-import { eventually } from "../support/quorum-nodes.ts";
 import { recorded, recordedPath, releasesToOpen } from "../support/releases.ts";
 
 const name = "released-ceramic";

@@ -6,7 +6,7 @@ import type { OrreryHome } from "../../toolchain/home.ts";
 import { lineProgress, type Progress } from "../../toolchain/progress.ts";
 import { pulumiEnvironment } from "../../toolchain/pulumi.ts";
 import { imageTools, pulumiTools, resolveTools } from "../../toolchain/toolchain.ts";
-import { testHome } from "./test-home.ts";
+import { testHome } from "./runner/test-home.ts";
 
 interface Conformance {
   readonly image: string;

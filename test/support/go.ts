@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { goEnvironment as environmentOf } from "../../toolchain/go-build.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
+import { goEnvironment as environmentOf } from "../../toolchain/install/go-build.ts";
 
 const home = OrreryHome.fromEnvironment();
 const caches = join(home.cache, "go-tests");

@@ -11,8 +11,8 @@ import {
 import { parse } from "yaml";
 import { z } from "zod";
 import { run } from "../../toolchain/exec.ts";
+import { eventually } from "./chains/quorum-nodes.ts";
 import { execute, orrery } from "./cli.ts";
-import { eventually } from "./quorum-nodes.ts";
 import { recorded, recordedPath } from "./releases.ts";
 
 /** Place where a recorded stack is deployed again. */
@@ -139,12 +139,16 @@ const firstUser = (name: string, claimName: string, image: string) => ({
   spec: {
     automountServiceAccountToken: false,
     securityContext: {
-      ...{ runAsNonRoot: true, runAsUser: 65_532, fsGroup: 65_532 },
+      runAsNonRoot: true,
+      runAsUser: 65_532,
+      fsGroup: 65_532,
       seccompProfile: { type: "RuntimeDefault" },
     },
     containers: [
       {
-        ...{ name, image, command: ["/bin/busybox", "sleep", "infinity"] },
+        name,
+        image,
+        command: ["/bin/busybox", "sleep", "infinity"],
         securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
         resources: { requests: { cpu: "1m", memory: "8Mi" }, limits: { cpu: "100m", memory: "16Mi" } },
         volumeMounts: [{ name: "data", mountPath: "/data" }],

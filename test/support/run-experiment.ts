@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { type Summary, summarySchema } from "../../schema/summary.ts";
+import { type Summary, summarySchema } from "../../schema/results/summary.ts";
 import { type CommandOutcome, orrery } from "./cli.ts";
 import { type Measured, measure } from "./verdict.ts";
 

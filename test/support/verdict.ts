@@ -1,6 +1,6 @@
 import { expect, TestRunner } from "vitest";
-import type { Summary } from "../../schema/summary.ts";
-import { busyMachine } from "./tally.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import { busyMachine } from "./runner/tally.ts";
 
 /** The parts of a summary that decide how a test ends. */
 type Judged = Pick<Summary, "verdict" | "reasons" | "objectives">;

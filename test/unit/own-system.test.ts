@@ -6,8 +6,8 @@ import { dirname, join, resolve } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
-import { fileListSchema } from "../../schema/run.ts";
-import { summarySchema } from "../../schema/summary.ts";
+import { summarySchema } from "../../schema/results/summary.ts";
+import { fileListSchema } from "../../schema/run/spec.ts";
 import { execute } from "../support/cli.ts";
 import { Stage } from "./workloads/support/processes.ts";
 
@@ -83,7 +83,9 @@ test("the Pulumi program finds it beside the experiment, where the project has i
     PULUMI_CONFIG: JSON.stringify(
       Object.fromEntries(Object.entries(config).map(([key, one]) => [`orrery:${key}`, one])),
     ),
-    ...{ PULUMI_NODEJS_PROJECT: "orrery", PULUMI_NODEJS_STACK: "echo", PULUMI_TEST_MODE: "true" },
+    PULUMI_NODEJS_PROJECT: "orrery",
+    PULUMI_NODEJS_STACK: "echo",
+    PULUMI_TEST_MODE: "true",
   };
   const { stderr } = await execute(process.execPath, [resolve("stacks/main.ts")], { cwd: join(above, "stacks"), env });
   expect(stderr).toMatch(/no cluster target "nowhere"/); // which is looked for once the experiment is read
@@ -127,7 +129,11 @@ test.each([
     const { port } = member.address() as AddressInfo;
     const spec = stage.publish({
       run: verdict,
-      ...{ experiment: "echo", system: "echo", operations: { say: 1 }, parameters: {}, checkers: ["server-errors"] },
+      experiment: "echo",
+      system: "echo",
+      operations: { say: 1 },
+      parameters: {},
+      checkers: ["server-errors"],
       arrival: { kind: "open", ratePerSecond: 100, process: "uniform" },
       endpoints: [{ group: "echo", ordinal: 0, pod: "echo-0", url: `http://127.0.0.1:${port}` }],
     });

@@ -9,7 +9,7 @@ const own = [
   ...["cli", "components", "schema/systems", "workloads"].flatMap((folder) =>
     systemNames().map((name) => `${folder}/${name}`),
   ),
-  "cli/system-verbs.ts",
+  "cli/system-commands.ts",
   "components/systems.ts",
   "schema/systems/index.ts",
   "schema/keramik/", // Keramik knows one system
@@ -31,7 +31,11 @@ test("shared code knows no system by name", async () => {
 
 /** Files that define released formats or interfaces in which checkers have fields. */
 const formats = [
-  ...["summary", "results", "run", "observe", "replication"].map((name) => `schema/${name}.ts`),
+  "schema/results/summary.ts",
+  "schema/results/run-files.ts",
+  "schema/run/spec.ts",
+  "schema/observe/observe.ts",
+  "schema/observe/replication.ts",
   ...["analysis/sql/", "workloads/core/connector.ts"],
   "components/workload/memory.ts", // sizes the driver for the keys that are read back
 ];

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Measurements } from "../../schema/results.ts";
+import type { Measurements } from "../../schema/results/run-files.ts";
 import { type Random, seededRandom } from "../core/random.ts";
 import type { CeramicPeer } from "./peer.ts";
 import { mapLimited } from "./setup.ts";
@@ -81,9 +81,13 @@ export async function lookAtAnchors(
   const kinds = replies.flatMap((reply) => (reply.ok ? [kindOf(reply.value.anchorStatus)] : []));
   const countOf = (kind: Kind): number => kinds.filter((one) => one === kind).length;
   return {
-    ...{ created: created.length, sampled: sample.length, unread: sample.length - kinds.length },
-    ...{ anchored: countOf("anchored"), pending: countOf("pending") },
-    ...{ failed: countOf("failed"), notRequested: countOf("notRequested") },
+    created: created.length,
+    sampled: sample.length,
+    unread: sample.length - kinds.length,
+    anchored: countOf("anchored"),
+    pending: countOf("pending"),
+    failed: countOf("failed"),
+    notRequested: countOf("notRequested"),
   };
 }
 

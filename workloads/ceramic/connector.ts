@@ -1,6 +1,6 @@
-import type { Endpoint, RunSpec } from "../../schema/run.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
+import { setUpLimitMs } from "../../schema/run/time-limits.ts";
 import { ceramicParameters } from "../../schema/systems/ceramic-workload.ts";
-import { setUpLimitMs } from "../../schema/time-limits.ts";
 import type { ConnectOptions, Connector, Member } from "../core/connector.ts";
 import { measureAnchors } from "./anchors.ts";
 import { AuthorPool } from "./authors.ts";

@@ -1,7 +1,7 @@
 import * as dagCbor from "@ipld/dag-cbor";
 import type { CID } from "multiformats/cid";
 import { z } from "zod";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { type Call, type Reply, replyOf } from "./peer.ts";
 import { cborCid } from "./streams.ts";

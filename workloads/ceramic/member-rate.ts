@@ -1,5 +1,5 @@
-import type { Measurements } from "../../schema/results.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Measurements } from "../../schema/results/run-files.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { MeasurePhase } from "../core/connector.ts";
 
 /**
@@ -25,7 +25,8 @@ export async function measureMemberRate(
   const after = await ask();
   const members: Record<string, number> = {};
   for (const [index, { ordinal, pod }] of endpoints.entries()) {
-    const [first, last] = [before[index], after[index]];
+    const first = before[index];
+    const last = after[index];
     if (first?.events === undefined || last?.events === undefined || last.atMs === first.atMs) {
       const when = first?.events === undefined ? "before" : "after";
       return { member_rate: { problem: `${pod} did not report how many events it held ${when} the measure phase` } };

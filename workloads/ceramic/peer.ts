@@ -1,6 +1,6 @@
 import { CID } from "multiformats/cid";
 import { z } from "zod";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Outcome } from "../core/connector.ts";
 import { type Attempt, jsonOf } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";

@@ -1,4 +1,4 @@
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 
 /** Counters of inserted events, as ceramic-one names it now and as it did. */
 const counters = ["ceramic_one_store_key_value_insert_count_total", "ceramic_store_key_value_insert_count_total"];

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
-import type { BlockEvent } from "../../schema/fault-times.ts";
-import type { LogLine } from "../../schema/log-lines.ts";
-import { lineMatcher } from "../../schema/log-text.ts";
-import { withTimeLimit } from "../../schema/patterns.ts";
-import type { PlannedFault, Progress } from "../../schema/run.ts";
+import { withTimeLimit } from "../../schema/expressions/regex.ts";
+import type { BlockEvent } from "../../schema/faults/timing.ts";
+import { lineMatcher } from "../../schema/logs/line-matcher.ts";
+import type { LogLine } from "../../schema/logs/member-logs.ts";
+import type { PlannedFault, Progress } from "../../schema/run/spec.ts";
 import { instantValues } from "./prometheus.ts";
 
 type AwaitedEvent = Exclude<NonNullable<PlannedFault["when"]>, BlockEvent>;

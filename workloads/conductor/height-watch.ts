@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
-import type { BlockEvent } from "../../schema/fault-times.ts";
-import type { Endpoint, FaultEvidence } from "../../schema/run.ts";
+import type { BlockEvent } from "../../schema/faults/timing.ts";
+import type { Endpoint, FaultEvidence } from "../../schema/run/spec.ts";
 import type { FaultContext, FaultTimes } from "./faults/context.ts";
 
 /** Each member is polled at this interval, or less often if all members together would get more requests per second. */

@@ -1,6 +1,6 @@
 import { nameSome } from "../../schema/errors.ts";
-import { podChanges } from "../../schema/pod-changes.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import { podChanges } from "../../schema/results/pod-changes.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import type { RunState } from "./store.ts";
 
 /** Joins pods with the same text, because a failed node affects many at once. */

@@ -1,8 +1,8 @@
-import { zoneLabel } from "../../schema/places.ts";
-import type { PodCommand } from "../../schema/run.ts";
+import { zoneLabel } from "../../schema/placement/zones.ts";
+import type { PodCommand } from "../../schema/run/spec.ts";
 import { formatCpu } from "../../schema/units.ts";
 import { type Answer, ApiServer, json, type KubernetesAccess } from "./api-server.ts";
-import { type CommandEnd, commandEnd, type ExecOptions } from "./command-end.ts";
+import { type CommandEnd, commandEnd, type ExecOptions } from "./exec-result.ts";
 import {
   claimSchema,
   configMapSchema,
@@ -98,7 +98,10 @@ export class Kubernetes {
     signal: AbortSignal,
   ): AsyncGenerator<LoggedLine> {
     const query = new URLSearchParams({
-      ...{ container, follow: `${part === "follow"}`, previous: `${part === "previous"}`, timestamps: "true" },
+      container,
+      follow: `${part === "follow"}`,
+      previous: `${part === "previous"}`,
+      timestamps: "true",
       sinceTime: new Date(fromMs).toISOString().replace(/\.\d+/, ""),
     });
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/log?${query}`;

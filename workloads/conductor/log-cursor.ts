@@ -43,7 +43,8 @@ export class LogCursor {
   }
 
   replay(): Replay {
-    const [last, newest] = [this.#last, this.#newest];
+    const last = this.#last;
+    const newest = this.#newest;
     let remaining = last?.nth ?? 0;
     let isCaughtUp = remaining === 0;
     let hasSkipped = false;

@@ -1,10 +1,10 @@
 import { createWriteStream, statSync, type WriteStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
-import { type LogLine, logFile } from "../../schema/log-lines.ts";
-import type { PodRecord } from "../../schema/member-pods.ts";
-import type { ConductorResult } from "../../schema/results.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import { type LogLine, logFile } from "../../schema/logs/member-logs.ts";
+import type { PodRecord } from "../../schema/network/member-pods.ts";
+import type { ConductorResult } from "../../schema/results/run-files.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { ContainerLog, type LogSource } from "./container-log.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { RunStore } from "./store.ts";

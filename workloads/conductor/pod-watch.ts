@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { networkComponent, type PodRecord, type WatchedPods } from "../../schema/member-pods.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import { networkComponent, type PodRecord, type WatchedPods } from "../../schema/network/member-pods.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { PlacedPod } from "./kubernetes-objects.ts";
 import {
@@ -67,7 +67,8 @@ export class PodWatch {
   async placedPods(): Promise<PlacedPod[]> {
     return [...(await this.#upToDate()).values()].flatMap(
       ({ metadata: { name, uid, deletionTimestamp }, spec, status }) => {
-        const [node, address] = [spec.nodeName, status?.podIP];
+        const node = spec.nodeName;
+        const address = status?.podIP;
         if (node === undefined || address === undefined) return [];
         return { name, uid, node, address, isLeaving: deletionTimestamp !== undefined };
       },
@@ -143,7 +144,8 @@ export class PodWatch {
     for (const pod of pods.filter((one) => isOfNetwork(one, this.#members))) {
       const { name, uid } = pod.metadata;
       const known = this.#byUid.get(uid);
-      const [before, record] = [JSON.stringify(known), known ?? newRecord(pod, isFirst, nowMs)];
+      const before = JSON.stringify(known);
+      const record = known ?? newRecord(pod, isFirst, nowMs);
       if (known === undefined) this.#records.push(record);
       this.#byUid.set(uid, record);
       if (isDeleted) this.#current.delete(name);
@@ -194,13 +196,20 @@ const isOfNetwork = (
 function newRecord(pod: PodObject, isFirst: boolean, nowMs: number): PodRecord {
   const restarts = new Map(lastingStatuses(pod).map(({ name, restartCount = 0 }) => [name, restartCount]));
   return {
-    ...{ pod: pod.metadata.name, uid: pod.metadata.uid, node: null, revision: revisionOf(pod) },
+    pod: pod.metadata.name,
+    uid: pod.metadata.uid,
+    node: null,
+    revision: revisionOf(pod),
     containers: lastingContainers(pod.spec)
       .filter(isMember)
       .map(({ name, image = "" }) => {
         return { name, image, digest: null, endedBefore: isFirst ? (restarts.get(name) ?? 0) : 0 };
       }),
-    ...{ seenAtMs: nowMs, readyAtMs: null, goneAtMs: null, goneBecause: null, ends: [] },
+    seenAtMs: nowMs,
+    readyAtMs: null,
+    goneAtMs: null,
+    goneBecause: null,
+    ends: [],
   };
 }
 

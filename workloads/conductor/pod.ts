@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type FaultEvidence, holdName, linkProbes, podShell } from "../../schema/run.ts";
+import { type FaultEvidence, holdName, linkProbes, podShell } from "../../schema/run/spec.ts";
 
 /** A pod as the conductor sees it. */
 export interface Pod {
@@ -140,8 +140,13 @@ export const revisionOf = ({ metadata: { labels = {} } }: PodObject): string | n
 
 /** Reasons of a kubelet for a container that waits, and that somebody has to act for. It has tried more than once by then. */
 const lastingReasons = [
-  ...["CrashLoopBackOff", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"],
-  ...["CreateContainerConfigError", "CreateContainerError", "RunContainerError"],
+  "CrashLoopBackOff",
+  "ImagePullBackOff",
+  "ErrImageNeverPull",
+  "InvalidImageName",
+  "CreateContainerConfigError",
+  "CreateContainerError",
+  "RunContainerError",
 ];
 
 function troubleOf({ name, state, lastState }: z.output<typeof containerStatus>): string | null {

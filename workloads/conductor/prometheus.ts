@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { memberJobs } from "../../schema/observed.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import { memberJobs } from "../../schema/results/telemetry-files.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 
 const answerLimitMs = 5_000;
 /** A new Prometheus needs up to 10 s to discover a target, and up to 5 s more to scrape it. */

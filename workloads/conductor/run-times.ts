@@ -1,5 +1,5 @@
-import type { RunSpec } from "../../schema/run.ts";
-import { collectLimitMs } from "../../schema/time-limits.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
+import { collectLimitMs } from "../../schema/run/time-limits.ts";
 
 /** When a run is over for the conductor, whoever has not delivered by then. */
 export function closesAtMs(spec: RunSpec, startAtMs: number): number {

@@ -2,30 +2,30 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { linkAgentToken } from "../../schema/derived-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { isBlockEvent } from "../../schema/fault-times.ts";
-import type { NetworkEvidence } from "../../schema/links.ts";
-import type { WatchedPods } from "../../schema/member-pods.ts";
-import type { FaultEvidence, PlannedFault, RunSpec } from "../../schema/run.ts";
+import { isBlockEvent } from "../../schema/faults/timing.ts";
+import type { NetworkEvidence } from "../../schema/links/links.ts";
+import type { WatchedPods } from "../../schema/network/member-pods.ts";
+import type { FaultEvidence, PlannedFault, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectorModule } from "../core/connector.ts";
 import type { EventWatch } from "./event-watch.ts";
-import { agentsOf } from "./faults/by-agent.ts";
-import { carryOut, noEvidence } from "./faults/fault.ts";
+import { agentsOf } from "./faults/agent-faults.ts";
+import { carryOut, noEvidence } from "./faults/execute-fault.ts";
+import { carryOutOnLinks } from "./faults/link-faults.ts";
 import { locateBy } from "./faults/locate.ts";
-import { carryOutOnLinks } from "./faults/on-links.ts";
 import { faultPrograms } from "./faults/programs.ts";
 import { reconfigure, resizeTo } from "./faults/reconfigure.ts";
 import { askBy } from "./faults/role-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
 import { upgrade } from "./faults/upgrade.ts";
 import { HeightWatch } from "./height-watch.ts";
+import { Outgrown } from "./incompatible-versions.ts";
 import type { Kubernetes } from "./kubernetes.ts";
-import type { Members } from "./members.ts";
+import type { Members } from "./membership.ts";
 import { ChaosMesh } from "./network/chaos-mesh.ts";
 import { LinkControl } from "./network/control.ts";
 import { canReleaseLinks } from "./network/release.ts";
-import { OneAfterTheOther } from "./one-after-the-other.ts";
-import { Outgrown } from "./outgrown.ts";
 import { PodWatch } from "./pod-watch.ts";
+import { OneAfterTheOther } from "./serial-queue.ts";
 import type { RunState } from "./store.ts";
 
 /** Time in which links get the shapes of a profile. */
@@ -106,7 +106,12 @@ export class ScheduledFaults {
     const { role, rewire, dataFormat, blocks } = await connector(system);
     const outgrown = new Outgrown(this.#spec, kubernetes, dataFormat);
     const shared = {
-      ...{ spec: this.#spec, kubernetes, now, over, rewire, hit: new Set<string>() },
+      spec: this.#spec,
+      kubernetes,
+      now,
+      over,
+      rewire,
+      hit: new Set<string>(),
       lasting: new Map(),
       watchedPod: (name: string) => this.#pods.pod(name),
       locate: locateBy(endpoints, this.#state.pods, kubernetes),

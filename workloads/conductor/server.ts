@@ -4,14 +4,14 @@ import type { ReadableStream } from "node:stream/web";
 import { type Context, Hono } from "hono";
 import { z } from "zod";
 import { log } from "../../nodes/shared/log.ts";
+import { membersRequestSchema } from "../../schema/actions/membership-api.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { withLinkList } from "../../schema/link-set.ts";
-import { membersRequestSchema } from "../../schema/members.ts";
-import { endRequestSchema, joinRequestSchema, progressSchema, runTokenHeader } from "../../schema/run.ts";
+import { withLinkList } from "../../schema/links/link-set.ts";
+import { endRequestSchema, joinRequestSchema, progressSchema, runTokenHeader } from "../../schema/run/spec.ts";
 import type { Kubernetes } from "./kubernetes.ts";
-import type { Members } from "./members.ts";
+import type { Members } from "./membership.ts";
 import { metricsText } from "./metrics.ts";
-import { Refused } from "./refused.ts";
+import { Refused } from "./request-error.ts";
 import type { Run } from "./run.ts";
 import type { Runs } from "./runs.ts";
 import { isFull } from "./store.ts";
@@ -34,7 +34,7 @@ type RunContext = Context<{ Variables: Variables }>;
 const runPath = "/v1/runs/:run{[a-z0-9][a-z0-9-]{0,47}}";
 const digestPattern = /^[0-9a-f]{64}$/;
 
-/** The conductor's HTTP interface, as schema/run.ts and schema/members.ts describe it. */
+/** The conductor's HTTP interface, as schema/run/spec.ts and schema/actions/membership-api.ts describe it. */
 export function createServer({
   runs,
   members,

@@ -6,12 +6,12 @@ import { Readable, Transform } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { ReadableStream } from "node:stream/web";
 import { z } from "zod";
-import { sha256Of } from "../../schema/file-digest.ts";
-import { podRecordSchema } from "../../schema/member-pods.ts";
-import { faultEvidenceSchema, type RunSpec } from "../../schema/run.ts";
-import { noEvidence } from "./faults/fault.ts";
-import { OneAfterTheOther } from "./one-after-the-other.ts";
-import { Refused } from "./refused.ts";
+import { sha256Of } from "../../schema/files/file-digest.ts";
+import { podRecordSchema } from "../../schema/network/member-pods.ts";
+import { faultEvidenceSchema, type RunSpec } from "../../schema/run/spec.ts";
+import { noEvidence } from "./faults/execute-fault.ts";
+import { Refused } from "./request-error.ts";
+import { OneAfterTheOther } from "./serial-queue.ts";
 
 const workerStateSchema = z.strictObject({
   pod: z.string().nullable(),

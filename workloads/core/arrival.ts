@@ -1,5 +1,5 @@
-import type { RunSpec } from "../../schema/run.ts";
-import { scheduleOf } from "../../schema/schedule.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
+import { scheduleOf } from "../../schema/workload/schedule.ts";
 import { seededRandom } from "./random.ts";
 
 type Arrival = RunSpec["arrival"];

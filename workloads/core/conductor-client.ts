@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Agent, type Dispatcher, request } from "undici";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { sha256Of } from "../../schema/file-digest.ts";
+import { sha256Of } from "../../schema/files/file-digest.ts";
 import {
   type FaultEvidence,
   joinReplySchema,
@@ -12,7 +12,7 @@ import {
   runStatusSchema,
   runTokenHeader,
   timeReplySchema,
-} from "../../schema/run.ts";
+} from "../../schema/run/spec.ts";
 import { systemClock } from "./clock.ts";
 
 /** The conductor refused or could not be reached for as long as it makes sense to try. */
@@ -57,7 +57,7 @@ interface Reply {
   readonly body: string;
 }
 
-/** One worker's side of the conductor's HTTP interface (schema/run.ts). */
+/** One worker's side of the conductor's HTTP interface (schema/run/spec.ts). */
 export class ConductorClient {
   readonly #place: ConductorPlace;
   readonly #agent = new Agent({ connections: 4, headersTimeout: answerLimitMs, bodyTimeout: answerLimitMs });

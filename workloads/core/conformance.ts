@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { extname } from "node:path";
 import { InputError, messageOf } from "../../schema/errors.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 
 /** A rule of a system's interface, and how a server keeps it or not. */
 export interface Finding {

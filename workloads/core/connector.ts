@@ -1,6 +1,6 @@
 import { extname } from "node:path";
-import type { Measurements } from "../../schema/results.ts";
-import type { Endpoint, FaultEvidence, RunSpec } from "../../schema/run.ts";
+import type { Measurements } from "../../schema/results/run-files.ts";
+import type { Endpoint, FaultEvidence, RunSpec } from "../../schema/run/spec.ts";
 import type { Answer, MemberRequest } from "./exchange.ts";
 import type { Random } from "./random.ts";
 import type { Tables } from "./tables.ts";

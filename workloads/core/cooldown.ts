@@ -1,7 +1,7 @@
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { endOfFault, type FaultEvidence, type RunSpec } from "../../schema/run.ts";
-import { memberRecoveryMs } from "../../schema/time-limits.ts";
+import { endOfFault, type FaultEvidence, type RunSpec } from "../../schema/run/spec.ts";
+import { memberRecoveryMs } from "../../schema/run/time-limits.ts";
 import { type Clock, sleepUntil } from "./clock.ts";
 
 const pollEveryUs = 1_000_000;

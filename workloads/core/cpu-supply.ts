@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import type { WorkerResult } from "../../schema/results.ts";
+import type { WorkerResult } from "../../schema/results/run-files.ts";
 import { type Clock, sleepUntil } from "./clock.ts";
 import { readCpu, readText } from "./health.ts";
 
@@ -58,11 +58,15 @@ export async function watchCpuSupply(
   stop: AbortSignal,
 ): Promise<Supply> {
   const supply: Supply = [];
-  let [beganUs, times, loop] = [clock.nowUs(), readCpuTimes(), performance.eventLoopUtilization()];
+  let beganUs = clock.nowUs();
+  let times = readCpuTimes();
+  let loop = performance.eventLoopUtilization();
   while (beganUs < toUs && !stop.aborted) {
     const seconds = Math.round((beganUs - fromUs) / secondUs) + 1; // rounded: a timer may be a little early
     await sleepUntil(clock, Math.min(toUs, fromUs + seconds * secondUs), stop);
-    const [nowUs, nowTimes, nowLoop] = [clock.nowUs(), readCpuTimes(), performance.eventLoopUtilization()];
+    const nowUs = clock.nowUs();
+    const nowTimes = readCpuTimes();
+    const nowLoop = performance.eventLoopUtilization();
     supply.push({
       fromMs: (beganUs - startUs) / 1000,
       toMs: (nowUs - startUs) / 1000,

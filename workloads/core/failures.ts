@@ -1,7 +1,7 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { type FailureGroup, failureKey, mergeFailures } from "../../schema/failures.ts";
+import { type FailureGroup, failureKey, mergeFailures } from "../../schema/results/failures.ts";
 import type { Outcome } from "./connector.ts";
 import { jsonOf } from "./exchange.ts";
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import type { WorkerResult } from "../../schema/results.ts";
+import type { WorkerResult } from "../../schema/results/run-files.ts";
 
 type Health = WorkerResult["health"];
 

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { buildConnector, Client, type Dispatcher } from "undici";
-import { sharedLookup } from "./names.ts";
+import { sharedLookup } from "./dns-cache.ts";
 
 /** An answer that takes longer than this will not come any more. */
 const lostAfterMs = 120_000;

@@ -1,6 +1,6 @@
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import type { WorkerResult } from "../../schema/results.ts";
+import type { WorkerResult } from "../../schema/results/run-files.ts";
 import { type Clock, sleepUntil } from "./clock.ts";
 import type { ConductorClient } from "./conductor-client.ts";
 import { EventLoopWatch } from "./health.ts";

@@ -1,9 +1,9 @@
-import type { RunSpec } from "../../schema/run.ts";
-import { nextAbove, scheduleOf } from "../../schema/schedule.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
+import { nextAbove, scheduleOf } from "../../schema/workload/schedule.ts";
 import { intendedTimes, type OpenArrival, usersOf } from "./arrival.ts";
-import { weightedChoice } from "./choice.ts";
 import { type Clock, sleepUntil } from "./clock.ts";
 import type { Connector, FollowUp, OperationContext, Outcome } from "./connector.ts";
+import { weightedChoice } from "./key-distributions.ts";
 import { type Random, seededRandom } from "./random.ts";
 
 /** One operation that ended; times in µs since 1970, whole numbers. */

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { Connections } from "./connections.ts";
 import { type Attempt, Exchange, type MemberRequest } from "./exchange.ts";
 

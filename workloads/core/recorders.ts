@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuiltInChecker, BuiltInRecorder, BuiltInRecording, DriverWorker } from "../../checkers/checker.ts";
 import { builtInCheckers } from "../../checkers/index.ts";
-import { checkerFile, type Progress, type RunSpec } from "../../schema/run.ts";
+import { checkerFile, type Progress, type RunSpec } from "../../schema/run/spec.ts";
 import type { Completed } from "./load.ts";
 
 /**
@@ -35,7 +35,9 @@ export async function startRecorders(checkers: readonly BuiltInChecker[], worker
         await recorder.afterLoad?.(Math.max(0, untilMs - worker.clock.nowUs() / 1000));
     },
     async finish(): Promise<Required<Pick<BuiltInRecording, "result" | "files">>> {
-      const [result, files, observations] = [{}, {}, {}];
+      const result = {};
+      const files = {};
+      const observations = {};
       for (const [name, recorder] of recorders) {
         const recording = await recorder.finish();
         Object.assign(result, recording.result);

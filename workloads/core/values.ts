@@ -1,4 +1,4 @@
-import { sizeAt, type ValueSizes } from "../../schema/value-sizes.ts";
+import { sizeAt, type ValueSizes } from "../../schema/workload/value-sizes.ts";
 import { hashText, seededRandom } from "./random.ts";
 
 /** Characters of the run's hash that a value has at least. */

@@ -4,23 +4,28 @@ import { join } from "node:path";
 import type { BuiltInChecker, BuiltInRecording } from "../../checkers/checker.ts";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { type Measurements, type WorkerResult, workerResultSchema, workerResultVersion } from "../../schema/results.ts";
-import type { PhaseName, Progress, RunSpec } from "../../schema/run.ts";
-import { deliveryLimitMs, joinLimitMs } from "../../schema/time-limits.ts";
-import { honestMembers } from "../../schema/validators.ts";
+import { honestMembers } from "../../schema/network/validators.ts";
+import {
+  type Measurements,
+  type WorkerResult,
+  workerResultSchema,
+  workerResultVersion,
+} from "../../schema/results/run-files.ts";
+import type { PhaseName, Progress, RunSpec } from "../../schema/run/spec.ts";
+import { deliveryLimitMs, joinLimitMs } from "../../schema/run/time-limits.ts";
 import { type Clock, shiftedClock, sleepUntil, systemClock, wallLeadMs } from "./clock.ts";
 import { type ClockOffset, ConductorClient } from "./conductor-client.ts";
 import { type Connector, loadConnector } from "./connector.ts";
 import { coolDown } from "./cooldown.ts";
 import { watchCpuSupply } from "./cpu-supply.ts";
-import { EventLog } from "./events.ts";
+import { EventLog } from "./event-log.ts";
 import { secretsIn } from "./failures.ts";
 import { cpuBetween, EventLoopWatch, readCpu } from "./health.ts";
 import { summaryMs } from "./histogram.ts";
 import { watchIdle } from "./idle.ts";
 import { type Completed, Load, type LoadObserver } from "./load.ts";
 import { all } from "./observers.ts";
-import { Recorder } from "./recorder.ts";
+import { Recorder } from "./operation-stats.ts";
 import { loadCheckers, startRecorders } from "./recorders.ts";
 import { type Tables, writeTable } from "./tables.ts";
 import { type BeginTelemetry, loadTelemetry } from "./telemetry/load.ts";

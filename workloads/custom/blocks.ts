@@ -1,17 +1,24 @@
 import { hash as digest } from "node:crypto";
 import { messageOf } from "../../schema/errors.ts";
-import type { Language, Variables } from "../../schema/expressions.ts";
-import type { Endpoint, RunSpec } from "../../schema/run.ts";
+import type { Language, Variables } from "../../schema/expressions/templates.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { blockLanguage, type ChainRequests, headLanguage } from "../../schema/systems/custom-chain.ts";
 import type { Request } from "../../schema/systems/custom-requests.ts";
 import { type Block, type BlockReader, NoBlock, UnreadableAnswer } from "../core/connector.ts";
 import type { Answer } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
-import { compileAskOnce } from "./ask.ts";
-import { compileCondition, compileHeight, compileList, compileValue, statusText, variablesOf } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
+import {
+  compileCondition,
+  compileHeight,
+  compileList,
+  compileValue,
+  statusText,
+  variablesOf,
+} from "./parse-response.ts";
 import { secretHeaderValues } from "./requests.ts";
 import { rpcErrorIn } from "./rpc-errors.ts";
+import { compileAskOnce } from "./single-request.ts";
 
 const limitMs = 5_000;
 

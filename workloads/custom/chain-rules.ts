@@ -2,13 +2,13 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { z } from "zod";
 import { normalized } from "../../checkers/chain/transaction-watch.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Operation } from "../../schema/systems/custom-requests.ts";
 import { type Block, type BlockReader, NoBlock, UnreadableAnswer } from "../core/connector.ts";
 import type { Answer } from "../core/exchange.ts";
 import { describedBlocks } from "./blocks.ts";
-import { compileMeaning, compileTransaction } from "./meaning.ts";
 import type { clientSchema } from "./parameters.ts";
+import { compileMeaning, compileTransaction } from "./parse-response.ts";
 
 /** The longest wait for a new block or for a transaction. */
 const waitLimitMs = 30_000;

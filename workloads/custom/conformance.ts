@@ -1,19 +1,19 @@
 import { randomUUID } from "node:crypto";
 import { z } from "zod";
 import { InputError, messageOf } from "../../schema/errors.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Operation, Request } from "../../schema/systems/custom-requests.ts";
 import { type CheckServer, checkRules } from "../core/conformance.ts";
 import type { Answer } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
-import { type AskOnce, compileAskOnce } from "./ask.ts";
 import { chainRules } from "./chain-rules.ts";
-import { compileMeaning, isRedirect, statusText } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
+import { compileMeaning, isRedirect, statusText } from "./parse-response.ts";
 import { prepareNetwork } from "./prepare.ts";
 import { secretHeaderValues } from "./requests.ts";
 import { roleLimitMs } from "./role.ts";
-import { leaderIn } from "./trials.ts";
+import { type AskOnce, compileAskOnce } from "./single-request.ts";
+import { leaderIn } from "./trial-requests.ts";
 
 /** A member that was just started gets this long, even if the experiment's timeout is shorter. */
 const leastLimitMs = 5_000;
@@ -44,7 +44,8 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
       });
   };
   const tries = Object.entries(here.operations).map(([name, operation]) => ({
-    ...{ name, operation },
+    name,
+    operation,
     attempt: compileTry(operation, withLimit(operation, limitMs), endpoint),
   }));
   const readers = tries.filter(({ operation }) => operation.reads !== undefined);

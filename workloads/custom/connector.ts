@@ -2,29 +2,29 @@ import { z } from "zod";
 import { GuardedKeys } from "../../checkers/durability/guarded-keys.ts";
 import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { portOf } from "../../schema/systems/custom-pods.ts";
 import { methodOf, type Operation } from "../../schema/systems/custom-requests.ts";
 import { keyDistribution } from "../../schema/systems/system.ts";
-import { plannedValueSizes } from "../../schema/value-sizes.ts";
-import { keyChoice } from "../core/choice.ts";
+import { plannedValueSizes } from "../../schema/workload/value-sizes.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";
 import type { Answer, Attempt } from "../core/exchange.ts";
+import { keyChoice } from "../core/key-distributions.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { Members } from "../core/members.ts";
 import { seededRandom } from "../core/random.ts";
 import { valueMaker } from "../core/values.ts";
-import { compileBearing } from "./bearing.ts";
-import { compileMeaning, compileTransaction, type Meaning } from "./meaning.ts";
-import { CalledMember, loadOwnConnector } from "./own-connector.ts";
 import { Pace } from "./pace.ts";
 import { clientSchema } from "./parameters.ts";
+import { compileMeaning, compileTransaction, type Meaning } from "./parse-response.ts";
 import { prepareNetwork } from "./prepare.ts";
 import { atPort, compileRequest, secretHeaderValues } from "./requests.ts";
+import { compileBearing } from "./retry-decision.ts";
+import { CalledMember, loadOwnConnector } from "./user-connector.ts";
 
 export { blocks } from "./blocks.ts";
 export { role } from "./role.ts";
-export { trials } from "./trials.ts";
+export { trials } from "./trial-requests.ts";
 
 const readBackLimitMs = 5_000;
 

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { compileExcerpt } from "../core/failures.ts";
-import { compileAskOnce } from "./ask.ts";
-import { compileMeaning } from "./meaning.ts";
 import type { clientSchema } from "./parameters.ts";
+import { compileMeaning } from "./parse-response.ts";
 import { secretHeaderValues } from "./requests.ts";
+import { compileAskOnce } from "./single-request.ts";
 
 const attemptLimitMs = 10_000;
 const pauseMs = 250;
@@ -23,7 +23,8 @@ export async function prepareNetwork(
 ): Promise<void> {
   const { prepare } = client;
   if (prepare === undefined || member === undefined) return;
-  const [ask, meaningOf] = [compileAskOnce(prepare, client, attemptLimitMs), compileMeaning(prepare)];
+  const ask = compileAskOnce(prepare, client, attemptLimitMs);
+  const meaningOf = compileMeaning(prepare);
   const endMs = performance.now() + limitMs;
   for (;;) {
     const meaning = await ask(member, { key: "", value: "" }).then(meaningOf, (error: unknown) => ({

@@ -1,6 +1,6 @@
-import { digitsInBraces, rawNumber } from "../../schema/exact-numbers.ts";
-import { compileTemplate, type Template, type Variables } from "../../schema/expressions.ts";
-import type { Endpoint } from "../../schema/run.ts";
+import { compileTemplate, type Template, type Variables } from "../../schema/expressions/templates.ts";
+import { digitsInBraces, rawNumber } from "../../schema/files/exact-numbers.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { methodOf, type Request, requestLanguage } from "../../schema/systems/custom-requests.ts";
 import type { MemberRequest } from "../core/exchange.ts";
 

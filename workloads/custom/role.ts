@@ -1,9 +1,9 @@
 import type { z } from "zod";
-import type { Endpoint, RunSpec } from "../../schema/run.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { Member } from "../core/connector.ts";
-import { type AskOnce, compileAskOnce } from "./ask.ts";
-import { compileCondition, compileId, variablesOf } from "./meaning.ts";
 import { clientSchema } from "./parameters.ts";
+import { compileCondition, compileId, variablesOf } from "./parse-response.ts";
+import { type AskOnce, compileAskOnce } from "./single-request.ts";
 
 /** Enough for a member that works; those that hang are as good as gone. */
 export const roleLimitMs = 500;

@@ -8,7 +8,8 @@ import { jsonOf } from "../core/exchange.ts";
 /** Time for one request, ms: a record may take a minute to publish. */
 const requestLimitMs = 180_000;
 /** Code of raw content and of SHA-256 in the table of multicodec. */
-const [raw, sha256] = [0x55, 0x12];
+const raw = 0x55;
+const sha256 = 0x12;
 
 const measurement = z.object({ Duration: z.int().positive(), Error: z.string().nullish() });
 /** Both forms that parsec's servers have had: one measurement, or a list of steps. */
@@ -33,7 +34,9 @@ class Server {
   async ask(method: string, path: string, body?: string): Promise<Reply> {
     const headers = { "content-type": "application/json", "x-scheduler-id": "conformance" };
     const answer = await fetch(new URL(path, this.#url), {
-      ...{ method, headers, signal: AbortSignal.timeout(requestLimitMs) },
+      method,
+      headers,
+      signal: AbortSignal.timeout(requestLimitMs),
       ...(body === undefined ? {} : { body }),
     });
     return { status: answer.status, text: await answer.text() };
@@ -94,7 +97,8 @@ const rules: Readonly<Record<string, (server: Server) => Promise<void>>> = {
   },
   "The same content can be published again, under the same CID": async (server) => {
     const content = randomBytes(64);
-    const [first, second] = [cidIn(await server.provide(content)), cidIn(await server.provide(content))];
+    const first = cidIn(await server.provide(content));
+    const second = cidIn(await server.provide(content));
     if (first !== second) throw new Error(`${first} first, then ${second}`);
   },
   "POST /provide rejects a missing or non-JSON body with 400": async (server) => {

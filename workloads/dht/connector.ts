@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
 import { log } from "../../nodes/shared/log.ts";
-import type { Endpoint, RunSpec } from "../../schema/run.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectOptions, Connector, Member, OperationContext, Outcome } from "../core/connector.ts";
 import type { Attempt } from "../core/exchange.ts";
 import { hashText, seededRandom } from "../core/random.ts";
@@ -57,8 +57,12 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
     }
     samples.routingTable(member.endpoint.ordinal, member.client, answer.routingTableSize);
     ledger?.add({
-      ...{ peer, cid, routingTableSize: answer.routingTableSize, seconds: answer.durationMs / 1000 },
-      ...{ error: answer.error ?? null, createdAt: new Date() },
+      peer,
+      cid,
+      routingTableSize: answer.routingTableSize,
+      seconds: answer.durationMs / 1000,
+      error: answer.error ?? null,
+      createdAt: new Date(),
       ...(step === undefined ? {} : { step }),
     });
     return answer;

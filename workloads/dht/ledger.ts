@@ -143,8 +143,13 @@ export class Ledger {
     const scheduler = await this.#schedulerId();
     const nodes = await this.#nodeIds([...new Set(rows.map(({ peer }) => peer))]);
     const columnsOf = ({ peer, routingTableSize, seconds, cid, error, createdAt }: Row) => ({
-      ...{ scheduler_id: scheduler, node_id: nodes.get(peer), rt_size: routingTableSize, duration: seconds },
-      ...{ cid, error, created_at: createdAt },
+      scheduler_id: scheduler,
+      node_id: nodes.get(peer),
+      rt_size: routingTableSize,
+      duration: seconds,
+      cid,
+      error,
+      created_at: createdAt,
     });
     const found = rows.filter(({ step }) => step === undefined).map(columnsOf);
     const provided = rows.flatMap((row) => (row.step === undefined ? [] : [{ ...columnsOf(row), step: row.step }]));

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { OperationContext } from "../core/connector.ts";
 import { type Attempt, jsonOf } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
@@ -22,7 +22,11 @@ const answerSchema = z
   })
   .and(z.union([measurement, steps]))
   .transform(({ CID, Duration, Error: error, RoutingTableSize, Hops, PeersAsked }) => ({
-    ...{ cid: CID, durationMs: Duration / 1e6, routingTableSize: RoutingTableSize, hops: Hops, peersAsked: PeersAsked },
+    cid: CID,
+    durationMs: Duration / 1e6,
+    routingTableSize: RoutingTableSize,
+    hops: Hops,
+    peersAsked: PeersAsked,
     /** Undefined when it went well. */
     error: error || undefined,
   }));

@@ -1,4 +1,4 @@
-import type { Measurements } from "../../schema/results.ts";
+import type { Measurements } from "../../schema/results/run-files.ts";
 import { median } from "../core/median.ts";
 import type { Answer } from "./member.ts";
 

@@ -1,6 +1,6 @@
 import { Agent, request } from "undici";
 import { z } from "zod";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Group } from "../core/connector.ts";
 import { connectWithin } from "../core/http-connection.ts";
 import { statusOf } from "./status.ts";
@@ -40,7 +40,8 @@ export async function group(network: readonly Endpoint[]): Promise<Group | undef
 /** Members of the first version, which do not tell who the members are, have format 1; see FORMAT in nodes/kv/src/store. */
 export async function dataFormat(endpoint: Endpoint): Promise<number | undefined> {
   const status = await statusOf(endpoint, statusSchema.pick({ role: true, members: true }).partial({ members: true }), {
-    ...{ dispatcher, limitMs },
+    dispatcher,
+    limitMs,
   });
   return status && (status.members === undefined ? 1 : 3);
 }
@@ -65,7 +66,9 @@ async function change(
 ): Promise<z.output<typeof refusalSchema> | undefined> {
   try {
     const { statusCode, body } = await request(new URL(`/reconfigure${query}`, endpoint.url), {
-      ...{ method, dispatcher, signal: AbortSignal.timeout(changeLimitMs) },
+      method,
+      dispatcher,
+      signal: AbortSignal.timeout(changeLimitMs),
     });
     const answer: unknown = await body.json();
     return statusCode === 202 ? undefined : refusalSchema.parse(answer);

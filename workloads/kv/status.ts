@@ -1,6 +1,6 @@
 import { type Dispatcher, request } from "undici";
 import type { z } from "zod";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 
 /** Asks a member for its status; undefined when it does not tell it in time, for whatever reason. */
 export async function statusOf<Status>(

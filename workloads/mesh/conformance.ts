@@ -26,7 +26,8 @@ class Peer {
     type = "text/plain",
   ): Promise<{ status: number; text: string }> {
     const answer = await fetch(new URL(path, this.#url), {
-      ...{ method, signal: AbortSignal.timeout(requestLimitMs) },
+      method,
+      signal: AbortSignal.timeout(requestLimitMs),
       ...(body === undefined ? {} : { body, headers: { "content-type": type } }),
     });
     return { status: answer.status, text: await answer.text() };
@@ -53,7 +54,12 @@ async function carryOut(peer: Peer, isDone: (report: Report) => boolean): Promis
   const startAtMs = Date.now() + 500;
   const untilMs = startAtMs + turns * intervalMs;
   const plan = {
-    ...{ id: randomUUID(), startAtMs, untilMs, intervalMs, peers: 2, valueBytes: 64 },
+    id: randomUUID(),
+    startAtMs,
+    untilMs,
+    intervalMs,
+    peers: 2,
+    valueBytes: 64,
     measure: { fromMs: startAtMs, toMs: untilMs },
   };
   await peer.good("PUT", "/plan", JSON.stringify({ plan, still: [64, 64] }), "application/json");

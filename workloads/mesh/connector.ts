@@ -6,7 +6,7 @@ import { followedWriters, type Report, Reports, reportSchema } from "../../check
 import { SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import type { Endpoint, RunSpec } from "../../schema/run.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectOptions, Connector, Member, OperationContext, Outcome } from "../core/connector.ts";
 import { jsonOf, type MemberRequest } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
@@ -104,8 +104,12 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
             for (let leadMs = firstLeadMs; plan === undefined || plan.startAtMs < Date.now(); leadMs *= 2) {
               const startAtMs = Date.now() + leadMs;
               plan = {
-                ...{ id: spec.run, startAtMs, untilMs: startAtMs + meetingMs + warmupMs + measureMs },
-                ...{ intervalMs: interval, peers: peers.length, valueBytes: valueSize },
+                id: spec.run,
+                startAtMs,
+                untilMs: startAtMs + meetingMs + warmupMs + measureMs,
+                intervalMs: interval,
+                peers: peers.length,
+                valueBytes: valueSize,
               };
               await agree(peers, plan, Array(entries).fill(valueSize), limit);
             }
@@ -113,7 +117,8 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
           },
           measureDuring: async ({ fromMs, toMs }) => {
             if (plan === undefined) return {};
-            const [from, to] = [Math.round(fromMs), Math.round(toMs)];
+            const from = Math.round(fromMs);
+            const to = Math.round(toMs);
             plan = { ...plan, untilMs: to, measure: { fromMs: from, toMs: to } };
             const limit = AbortSignal.timeout(Math.max(1, Math.round(fromMs - Date.now())));
             const running = peers.filter(({ endpoint }) => !late.includes(endpoint.ordinal));

@@ -1,4 +1,4 @@
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { type BlockReader, UnreadableAnswer } from "../core/connector.ts";
 import { describedBlocks } from "../custom/blocks.ts";
 import { NodeRpc } from "./rpc.ts";

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
-import type { RunSpec } from "../../schema/run.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { deployGas, putGas, transferGas } from "../../schema/systems/quorum-gas-costs.ts";
 import { contractLimitMs } from "../../schema/systems/quorum-network.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";

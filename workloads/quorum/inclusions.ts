@@ -133,7 +133,8 @@ export class Inclusions {
       return;
     }
     this.#heardMs = performance.now(); // asked again after as long a silence
-    const [stream, silenceMs] = [this.#stream, this.#silenceMs];
+    const stream = this.#stream;
+    const silenceMs = this.#silenceMs;
     for (const node of this.#nodes) {
       void heightOf(node).then(async (height) => {
         await sleep(spreadMs);

@@ -1,4 +1,4 @@
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { MemberRequest } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 import type { NodeRpc } from "./rpc.ts";
@@ -65,7 +65,9 @@ export async function openPrivateNode(node: NodeRpc, partner: Endpoint): Promise
   if (version.status === 200) {
     const parameters: Way["parameters"] = ({ raw }) => [raw, { privateFor: [party] }];
     return {
-      ...{ node, close, way: { sign, method: "eth_sendRawPrivateTransaction", parameters, node } },
+      node,
+      close,
+      way: { sign, method: "eth_sendRawPrivateTransaction", parameters, node },
       store: async (payload, limitMs) => {
         const body = JSON.stringify({ payload: Buffer.from(payload).toString("base64") });
         const headers = { "content-type": "application/json" };
@@ -75,7 +77,9 @@ export async function openPrivateNode(node: NodeRpc, partner: Endpoint): Promise
     };
   }
   return {
-    ...{ node, close, way: { sign, method: "eth_sendRawTransaction", parameters: ({ raw }) => [raw], node } },
+    node,
+    close,
+    way: { sign, method: "eth_sendRawTransaction", parameters: ({ raw }) => [raw], node },
     store: async (payload, limitMs) => {
       const request = { path: "/sendraw", headers: { "c11n-to": party }, body: Buffer.from(payload) };
       return new Uint8Array(Buffer.from(await store(request, limitMs), "base64"));

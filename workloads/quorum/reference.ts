@@ -1,7 +1,7 @@
 import { setTimeout as sleep, setImmediate as turn } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
-import type { Measurements } from "../../schema/results.ts";
-import { referenceLimitMs } from "../../schema/run.ts";
+import type { Measurements } from "../../schema/results/run-files.ts";
+import { referenceLimitMs } from "../../schema/run/spec.ts";
 import { transferGas as gas } from "../../schema/systems/quorum-gas-costs.ts";
 import { median } from "../core/median.ts";
 import type { Account } from "./accounts.ts";
@@ -57,7 +57,8 @@ export async function measureReference(
     const limitMs = Math.max(1, Math.ceil(Math.min(windowLimitMs, remainingMs())));
     const limit = AbortSignal.any([stop, AbortSignal.timeout(limitMs)]);
     const send = sender === "raw" ? await prepareRaw(setup, count, limit) : () => sendConnected(setup, count, limitMs);
-    const [cpuBefore, begunMs] = [process.cpuUsage(), performance.now()];
+    const cpuBefore = process.cpuUsage();
+    const begunMs = performance.now();
     await send();
     const { user, system } = process.cpuUsage(cpuBefore);
     return { sender, seconds: (performance.now() - begunMs) / 1000, cpuSeconds: (user + system) / 1e6 };
@@ -88,7 +89,8 @@ export function compareWindows(windows: readonly Window[], transfers: number): M
       cpu_ms: (1000 * median(own.map(({ cpuSeconds }) => cpuSeconds))) / transfers,
     };
   };
-  const [raw, connector] = [side("raw"), side("connector")];
+  const raw = side("raw");
+  const connector = side("connector");
   const reference = { windows: windows.length / 2, transfers, raw, connector, ratio: connector.rate / raw.rate };
   const words = ({ rate, cpu_ms }: typeof raw) => `${rate.toFixed(0)}/s with ${cpu_ms.toFixed(2)} ms of CPU each`;
   const note = `the driver achieved ${words(connector)}, a raw sender ${words(raw)}, in ${reference.windows} windows of ${transfers} transfers.`;

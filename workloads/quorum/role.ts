@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Member } from "../core/connector.ts";
 import { NodeRpc } from "./rpc.ts";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Endpoint } from "../../schema/run.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { type Attempt, type Exchange, jsonOf } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 

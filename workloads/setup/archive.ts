@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { decode, encode } from "@ipld/dag-cbor";
-import { setupLimits, setupSecrets, type Twins } from "../../schema/setup.ts";
+import { setupLimits, setupSecrets, type Twins } from "../../schema/network/setup.ts";
 
 /** A file if it has `content`, a symbolic link if it has `target`, and otherwise a folder. Parents precede their children. */
 interface Entry<Content = Uint8Array> {

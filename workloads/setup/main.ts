@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
-import { type StartStep, type StoreStep, setupPath, setupSecrets } from "../../schema/setup.ts";
+import { type StartStep, type StoreStep, setupPath, setupSecrets } from "../../schema/network/setup.ts";
 import { extractOnce, pack, unpack } from "./archive.ts";
 import { waitForNames } from "./names.ts";
 

@@ -1,4 +1,4 @@
-import { setupRecordName, setupSecrets } from "../../schema/setup.ts";
+import { setupRecordName, setupSecrets } from "../../schema/network/setup.ts";
 import type { Kubernetes } from "../conductor/kubernetes.ts";
 
 /**

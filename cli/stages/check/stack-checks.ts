@@ -3,7 +3,7 @@ import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { InputError, refusal } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
-import { endpointSchema } from "../../../schema/run.ts";
+import { endpointSchema } from "../../../schema/run/spec.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 import { kubeConfigOf, namespaceUid } from "../../../targets/kube-client.ts";
 import type { ExperimentStack } from "../../pulumi/stack.ts";

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { namespaceOf } from "../../../components/names.ts";
-import type { NodeObservations } from "../../../schema/node-incidents.ts";
-import type { RunStatus } from "../../../schema/run.ts";
+import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
+import type { RunStatus } from "../../../schema/run/spec.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { askAgain } from "../../cluster/cluster-client.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
 import { type RunRequest, retryOptions } from "../request.ts";
 import { describeEnvironment } from "./environment.ts";
-import { askThrough, observedFiles } from "./observed.ts";
+import { askThrough, observedFiles } from "./telemetry.ts";
 
 /** Downloads the results, metrics and traces of a completed run, and returns the run folder. */
 export async function collect(

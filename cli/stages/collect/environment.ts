@@ -1,7 +1,7 @@
 import type { KubeConfig } from "@kubernetes/client-node";
-import type { NodeObservations } from "../../../schema/node-incidents.ts";
-import { zoneLabel } from "../../../schema/places.ts";
-import { type Environment, environmentSchema } from "../../../schema/results.ts";
+import { zoneLabel } from "../../../schema/placement/zones.ts";
+import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
+import { type Environment, environmentSchema } from "../../../schema/results/run-files.ts";
 import { coreApi, serverVersion } from "../../../targets/kube-client.ts";
 import { lastingStatuses } from "../../../workloads/conductor/pod.ts";
 import { failureBetween } from "../../cluster/node-health.ts";

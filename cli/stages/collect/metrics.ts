@@ -2,7 +2,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { membersRead, usageSeries } from "../../../components/observability/queries.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
-import { expressionsOf } from "../../../schema/observe.ts";
+import { expressionsOf } from "../../../schema/observe/observe.ts";
+import { traitsOf } from "../../../schema/observe/promql.ts";
 import {
   type Evaluation,
   evaluationMs,
@@ -10,10 +11,9 @@ import {
   metricsFileSchema,
   metricsVersion,
   scrapeTimeoutMs,
-} from "../../../schema/observed.ts";
-import { traitsOf } from "../../../schema/promql.ts";
-import type { Stretch } from "../../../schema/schedule.ts";
+} from "../../../schema/results/telemetry-files.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
+import type { Stretch } from "../../../schema/workload/schedule.ts";
 import { type Grid, inputOf, type Query, queryRange, sampleTimes } from "./prometheus.ts";
 
 /** A run as Prometheus and Jaeger know it. */
@@ -43,7 +43,9 @@ export async function collectMetrics(
   const judged = [...new Set(objectives.flatMap(({ promql }) => promql ?? []))];
   const toMs = judged.length === 0 ? window.toMs : await awaitScrapesAfter(query, window.toMs, pollMs);
   const wanted = [
-    ...[...usageSeries, ...systemOf(network).series, membersRead(network.system)],
+    ...usageSeries,
+    ...systemOf(network).series,
+    membersRead(network.system),
     ...expressionsOf(experiment).map((text) => ({ name: text, query: text, keepsInfinite: true })),
   ];
   const grid = { fromMs: window.fromMs, toMs, stepMs: evaluationMs };

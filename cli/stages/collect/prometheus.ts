@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { type Evaluation, memberJobs } from "../../../schema/observed.ts";
-import type { Selector } from "../../../schema/promql.ts";
-import type { Stretch } from "../../../schema/schedule.ts";
+import type { Selector } from "../../../schema/observe/promql.ts";
+import { type Evaluation, memberJobs } from "../../../schema/results/telemetry-files.ts";
+import type { Stretch } from "../../../schema/workload/schedule.ts";
 
 /** Sends a GET request to Prometheus and returns the parsed answer. */
 export type Query = (path: string) => Promise<unknown>;
@@ -77,11 +77,9 @@ export async function inputOf(query: Query, selector: Selector, system: string, 
     queryRange(query, `max by (pod) (timestamp(${up}) and ${up} == 1)`, grid),
   ]);
   const isMember = ({ labels }: Series) => new RegExp(`^${jobs}$`).test(labels.job ?? "");
-  const [samples, scrapes, failures] = [
-    timesByPod(sampled.filter(isMember)),
-    timesByPod(succeeded),
-    timesByPod(failed),
-  ];
+  const samples = timesByPod(sampled.filter(isMember));
+  const scrapes = timesByPod(succeeded);
+  const failures = timesByPod(failed);
   const others = timesByPod(sampled.filter((series) => !isMember(series)));
   const pods = samples.size === 0 && others.size > 0 ? [] : [...new Set([...scrapes.keys(), ...failures.keys()])];
   const { text, name } = selector;
@@ -108,7 +106,8 @@ async function similarNames(query: Query, name: string, jobs: string): Promise<P
 function isSimilar(one: string, other: string): boolean {
   const [a = "", b = ""] = [one, other].map((name) => name.replace(/_total$/, ""));
   const shorter = Math.min(a.length, b.length);
-  let [head, tail] = [0, 0];
+  let head = 0;
+  let tail = 0;
   while (head < shorter && a[head] === b[head]) head += 1;
   while (tail < shorter && a.at(-1 - tail) === b.at(-1 - tail)) tail += 1;
   return tail === shorter || head + tail >= Math.max(a.length, b.length) - 2;

@@ -37,7 +37,8 @@ export async function deploy(
   const { stack, connection, loaded, signals } = deployment;
   const beganAtMs = Date.now();
   const images = new Set<string>(); // of what is being deployed, so far
-  const [ended, refusal] = [new AbortController(), new AbortController()];
+  const ended = new AbortController();
+  const refusal = new AbortController();
   const watching = findFailure(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
     // A second interrupt would end pulumi before it has written its state.
     if (failure !== undefined && !signals.command.aborted) refusal.abort(new RunFailure(failure));
@@ -60,7 +61,8 @@ export async function deploy(
 
 function clusterOf({ connection, loaded }: Deployment) {
   const config = kubeConfigOf(connection);
-  const [core, apps] = [coreApi(config), config.makeApiClient(AppsV1Api)];
+  const core = coreApi(config);
+  const apps = config.makeApiClient(AppsV1Api);
   const namespace = namespaceOf(loaded.experiment.name);
   const access: ProgramAccess = {
     log: (request) => core.readNamespacedPodLog(request),

@@ -1,6 +1,6 @@
 import type { CoreV1Api, CoreV1Event, V1Pod } from "@kubernetes/client-node";
 import { mostListed, plural } from "../../../analysis/report/format.ts";
-import { podShell } from "../../../schema/run.ts";
+import { podShell } from "../../../schema/run/spec.ts";
 import { isReady } from "../../cluster/pods.ts";
 import type { Console } from "../../terminal/console.ts";
 import { explain, type ProgramAccess, type ProgramFailure, programFailures, type Seen } from "./failing-program.ts";
@@ -41,7 +41,8 @@ export function deploymentWatch(
 ): () => Promise<Seen> {
   const beganAtMs = now();
   const newDelays = delayMemory();
-  let [progress, shownAtMs] = ["", Number.NEGATIVE_INFINITY];
+  let progress = "";
+  let shownAtMs = Number.NEGATIVE_INFINITY;
   return async () => {
     const [{ items: pods }, { items }] = await Promise.all([
       api.listNamespacedPod({ namespace }),

@@ -1,6 +1,6 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { nameLabel } from "../../../components/kubernetes/labels.ts";
-import { setupName } from "../../../schema/setup.ts";
+import { setupName } from "../../../schema/network/setup.ts";
 import { explain, type ProgramAccess, programFailures } from "./failing-program.ts";
 
 const shownLines = 40;

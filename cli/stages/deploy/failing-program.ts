@@ -1,5 +1,5 @@
 import type { CoreV1Api, CoreV1Event, V1Container, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
-import type { PodCommand } from "../../../schema/run.ts";
+import type { PodCommand } from "../../../schema/run/spec.ts";
 import { killedExitCode, lastingStatuses } from "../../../workloads/conductor/pod.ts";
 import { listeningProblem, listSockets } from "./listening.ts";
 

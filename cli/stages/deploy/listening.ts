@@ -1,4 +1,4 @@
-import { podShell } from "../../../schema/run.ts";
+import { podShell } from "../../../schema/run/spec.ts";
 
 /** Prints the sockets of all containers of a pod, which share their network. */
 export const listSockets = {

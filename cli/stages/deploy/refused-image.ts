@@ -1,5 +1,5 @@
 import type { CoreV1Event, V1Container, V1Pod } from "@kubernetes/client-node";
-import { podShell } from "../../../schema/run.ts";
+import { podShell } from "../../../schema/run/spec.ts";
 
 /** Answers of registries, in the words of containerd, Docker and CRI-O. Others, such as a timeout, may pass. */
 const finalAnswers =

@@ -1,10 +1,10 @@
 import { relative } from "node:path";
-import type { NamedOverlay } from "../../../analysis/report/figures.ts";
-import { writeReports } from "../../../analysis/report/files.ts";
+import type { NamedOverlay } from "../../../analysis/report/charts/time-series.ts";
 import { isBroken } from "../../../analysis/report/requirements.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
+import { writeReports } from "../../../analysis/report/write-reports.ts";
 import { analyse } from "../../../analysis/summary.ts";
-import type { Summary } from "../../../schema/summary.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
 import type { Console } from "../../terminal/console.ts";
 
 export type RunOutcome = Awaited<ReturnType<typeof judge>>;

@@ -18,7 +18,7 @@ import {
   runSpecSchema,
   runStatusSchema,
   runTokenHeader,
-} from "../../../schema/run.ts";
+} from "../../../schema/run/spec.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import {
   type AskAgainOptions,

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { RunSpec, RunStatus } from "../../../schema/run.ts";
+import type { RunSpec, RunStatus } from "../../../schema/run/spec.ts";
 import { type Console, formatSeconds } from "../../terminal/console.ts";
 import { describeLive, liveView, smoothRates } from "../../terminal/live.ts";
 import type { ConductorClient } from "./conductor-client.ts";

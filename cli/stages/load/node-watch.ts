@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { ApiException, CoordinationV1Api, type CoreV1Api, type KubeConfig, type V1Pod } from "@kubernetes/client-node";
 import { messageOf } from "../../../schema/errors.ts";
-import { incidentText, type NodeIncident, type NodeObservations } from "../../../schema/node-incidents.ts";
+import { incidentText, type NodeIncident, type NodeObservations } from "../../../schema/results/node-incidents.ts";
 import { coreApi } from "../../../targets/kube-client.ts";
 import { NodeHealth } from "../../cluster/node-health.ts";
 
@@ -13,7 +13,8 @@ export type NodeApi = Pick<CoreV1Api, "listNode" | "listNamespacedPod"> &
   Pick<CoordinationV1Api, "listNamespacedLease">;
 
 export function nodeApi(config: KubeConfig): NodeApi {
-  const [core, coordination] = [coreApi(config), config.makeApiClient(CoordinationV1Api)];
+  const core = coreApi(config);
+  const coordination = config.makeApiClient(CoordinationV1Api);
   return {
     listNode: (request) => core.listNode(request),
     listNamespacedPod: (request) => core.listNamespacedPod(request),

@@ -4,7 +4,7 @@ import { asDeployed } from "../../../components/kubernetes/stored-data.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { type Plan, planDeployment } from "../../../components/plan.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
-import type { DataChange } from "../../../schema/preview.ts";
+import type { DataChange } from "../../../schema/results/preview.ts";
 import { refuseDataLoss } from "../../../stacks/data-loss.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { targetTraits } from "../../../targets/registry.ts";

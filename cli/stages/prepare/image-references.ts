@@ -1,5 +1,5 @@
 import type { Plan } from "../../../components/plan.ts";
-import { versionsOf } from "../../../schema/upgrades.ts";
+import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { needsOf } from "../../../targets/preflight/needs.ts";
 

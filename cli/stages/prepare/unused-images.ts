@@ -1,7 +1,7 @@
 import { hasPages, imagesOf } from "../../../components/images.ts";
 import { images, pulledImages } from "../../../images/table.ts";
 import { InputError, type Problem } from "../../../schema/errors.ts";
-import { formerName } from "../../../schema/folder-image.ts";
+import { formerName } from "../../../schema/images/folder-image.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 
 /**

@@ -66,9 +66,11 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
   test("a second cluster beside it, under the same name", async () => {
     const other = new OrreryHome({ root: await mkdtemp(join(tmpdir(), "orrery-side-")), cache });
     try {
-      const [mine, its] = [await clusterStatus(home), await clusterUp(other)];
+      const mine = await clusterStatus(home);
+      const its = await clusterUp(other);
       expect(its.nodeAddress).not.toBe(mine.nodeAddress);
-      const [left, right] = [await startCluster(home), await startCluster(other)];
+      const left = await startCluster(home);
+      const right = await startCluster(other);
       await restrictedNamespace(left, "only-here");
       const names = (await right.core.listNamespace()).items.map((item) => item.metadata?.name);
       expect(names).not.toContain("only-here");

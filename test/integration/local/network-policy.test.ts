@@ -305,7 +305,8 @@ async function startOutside(
   ports: readonly Port[],
 ): Promise<{ readonly address: string; [Symbol.asyncDispose](): Promise<void> }> {
   const { init } = await findInit(clusterPaths(home));
-  const [near, far] = ["198.18.16.1", "198.18.16.2"];
+  const near = "198.18.16.1";
+  const far = "198.18.16.2";
   const enter = (pid: number | undefined) => ["--net", "--target", String(pid)];
   const node = enter(init?.pid);
   const child = spawn("nsenter", [...node, "unshare", "--net", process.execPath, "-e", standIn(ports)]);

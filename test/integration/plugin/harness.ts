@@ -226,7 +226,8 @@ export function conformance(title: string, body: (bench: Bench) => void): void {
       const config = cluster.config();
       const { image, path } = cluster.conformance();
       process.env.PATH = path; // the automation API looks pulumi up on this process's PATH
-      const [core, objects] = [config.makeApiClient(CoreV1Api), KubernetesObjectApi.makeApiClient(config)];
+      const core = config.makeApiClient(CoreV1Api);
+      const objects = KubernetesObjectApi.makeApiClient(config);
       target = { kubeconfig: cluster.kubeconfig(), image, core, objects };
     });
     afterAll(async () => {

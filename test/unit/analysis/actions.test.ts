@@ -1,18 +1,23 @@
 import { expect, test } from "vitest";
-import { faultStories } from "../../../analysis/report/fault-story.ts";
-import { renderReport } from "../../../analysis/report/page.ts";
+import { faultStories } from "../../../analysis/report/fault-narrative.ts";
+import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
-import type { ConductorResult } from "../../../schema/results.ts";
-import type { FaultEvidence } from "../../../schema/run.ts";
-import { podRecord } from "../../support/conductor-results.ts";
+import type { ConductorResult } from "../../../schema/results/run-files.ts";
+import type { FaultEvidence } from "../../../schema/run/spec.ts";
+import { podRecord } from "../../support/results/conductor-results.ts";
 import { analysed } from "./run.ts";
 
 /** Evidence of two members that joined 4 s into the measure phase, within 3 s. */
 function joined(conductor: ConductorResult, readyAfterMs: number | null): ConductorResult {
   const actedAtMs = (conductor.startAtMs ?? 0) + 6_000;
   const members = [3, 4].map((ordinal) => ({
-    ...{ pod: `kv-${ordinal}`, ordinal, role: "new member", uid: "", replacementUid: null },
-    ...{ goneAtMs: actedAtMs, readyAtMs: readyAfterMs === null ? null : actedAtMs + readyAfterMs },
+    pod: `kv-${ordinal}`,
+    ordinal,
+    role: "new member",
+    uid: "",
+    replacementUid: null,
+    goneAtMs: actedAtMs,
+    readyAtMs: readyAfterMs === null ? null : actedAtMs + readyAfterMs,
   }));
   const leader = { leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null };
   const applied = readyAfterMs === null ? { applied: false, reason: "member 3 is not connected" } : { applied: true };
@@ -54,7 +59,8 @@ const next = { image: "orrery/kv:2", revision: "kv-2" };
 /** Evidence that kv-2 was upgraded 4 s into the measure phase, within 2 s, and the pods of the network as they were seen. */
 function upgradedTo(seen: typeof next, conductor: ConductorResult): ConductorResult {
   const actedAtMs = (conductor.startAtMs ?? 0) + 6_000;
-  const [goneAtMs, readyAtMs] = [actedAtMs + 100, actedAtMs + 2_000];
+  const goneAtMs = actedAtMs + 100;
+  const readyAtMs = actedAtMs + 2_000;
   const member = { pod: "kv-2", ordinal: 2, role: "follower", uid: "uid-kv-2", replacementUid: "new" };
   const leader = { leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null };
   const fault = { index: 0, kind: "upgrade" as const, image: next.image, applied: true, observations: [] };
@@ -83,8 +89,15 @@ const upgradedRun = (seen: typeof next) =>
       ...spec,
       faults: [
         {
-          ...{ index: 0, kind: "upgrade", atMs: 4_000, pods: ["kv-2", "kv-1", "kv-0"], members: 1 },
-          ...{ program: { image: next.image }, version: "2", before: ["1"], oneWay: false },
+          index: 0,
+          kind: "upgrade",
+          atMs: 4_000,
+          pods: ["kv-2", "kv-1", "kv-0"],
+          members: 1,
+          program: { image: next.image },
+          version: "2",
+          before: ["1"],
+          oneWay: false,
         },
       ],
     }),

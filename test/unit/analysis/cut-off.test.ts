@@ -1,15 +1,17 @@
 import { expect, test } from "vitest";
-import { cutsOf, type SentWrite } from "../../../analysis/metrics/cut-off.ts";
 import { failovers } from "../../../analysis/metrics/failover.ts";
-import { plainLink } from "../../../schema/links.ts";
-import type { FaultEvidence } from "../../../schema/run.ts";
+import { cutsOf, type SentWrite } from "../../../analysis/metrics/partitioned-writes.ts";
+import { plainLink } from "../../../schema/links/links.ts";
+import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { chooseLinks } from "../../../workloads/conductor/network/choose-links.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
-import { endpointsOf } from "../../support/link-results.ts";
+import { endpointsOf } from "../../support/results/link-results.ts";
 
-const [actedAtMs, healedAtMs] = [10_000, 25_000];
+const actedAtMs = 10_000;
+const healedAtMs = 25_000;
 /** Members that are not cut off serve again at this time, and the one that was at that. */
-const [electedAtMs, rejoinedAtMs] = [18_500, 27_500];
+const electedAtMs = 18_500;
+const rejoinedAtMs = 27_500;
 
 function partition(links: Parameters<typeof chooseLinks>[0], members: number): FaultEvidence {
   const candidates = endpointsOf(members).map(({ pod, ordinal }) => ({ pod, ordinal, role: "" }));

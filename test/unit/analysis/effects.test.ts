@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { collectWrites, type Write } from "../../../analysis/metrics/failover.ts";
-import type { Summary } from "../../../schema/summary.ts";
-import { simulate } from "../../support/operation-results.ts";
-import type { RunOptions } from "../../support/results.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
+import { simulate } from "../../support/results/operation-results.ts";
+import type { RunOptions } from "../../support/results/results.ts";
 import { analysed, fastClock, shortRun } from "./run.ts";
 
 const partition = { at: "3s", for: "4s", kind: "partition", links: { isolate: { role: "leader" } } };

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { measuresOf } from "../../../analysis/compare/metrics.ts";
 import { recordOf } from "../../../analysis/compare/runs.ts";
-import { renderReport } from "../../../analysis/report/page.ts";
+import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import { ResultsDatabase } from "../../../analysis/sql/database.ts";
-import { type MetricsFile, metricsVersion } from "../../../schema/observed.ts";
-import { startAtMs } from "../../support/operation-results.ts";
+import { type MetricsFile, metricsVersion } from "../../../schema/results/telemetry-files.ts";
+import { startAtMs } from "../../support/results/operation-results.ts";
 import { analysed, failedChecks, remarkedChecks, shortRun } from "./run.ts";
 
 const elections = "max(rate(raft_elections_total[30s]))";

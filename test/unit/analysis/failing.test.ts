@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
-import type { SimulatedOperation } from "../../support/operation-results.ts";
+import type { SimulatedOperation } from "../../support/results/operation-results.ts";
 import { analysed, shortRun } from "./run.ts";
 
 type Edit = (operations: SimulatedOperation[]) => SimulatedOperation[];

@@ -9,11 +9,11 @@ import {
   type Write,
 } from "../../../analysis/metrics/failover.ts";
 import { longestHalt } from "../../../analysis/metrics/halt.ts";
-import { failoverNeeds, servedOperations } from "../../../schema/judged-operations.ts";
-import type { FaultEvidence } from "../../../schema/run.ts";
-import { simulate, startAtMs } from "../../support/operation-results.ts";
+import { failoverNeeds, servedOperations } from "../../../schema/objectives/sample-requirements.ts";
+import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
-import type { RunOptions } from "../../support/results.ts";
+import { simulate, startAtMs } from "../../support/results/operation-results.ts";
+import type { RunOptions } from "../../support/results/results.ts";
 import { analysed } from "./run.ts";
 
 const none = Number.POSITIVE_INFINITY;

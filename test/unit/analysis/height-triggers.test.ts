@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { faultStories } from "../../../analysis/report/fault-story.ts";
-import { renderReport } from "../../../analysis/report/page.ts";
-import type { FaultEvidence } from "../../../schema/run.ts";
+import { faultStories } from "../../../analysis/report/fault-narrative.ts";
+import { renderReport } from "../../../analysis/report/html/run-page.ts";
+import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { analysed } from "./run.ts";
 
 /** The usual run, in which each of these is a copy of its kill that waited for height 20. */

@@ -6,9 +6,9 @@ import { Findings } from "../../../analysis/checks/check.ts";
 import { hiddenRestartsCheck } from "../../../analysis/checks/logs.ts";
 import type { WholeRun } from "../../../analysis/measured-run.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import type { PodRecord } from "../../../schema/member-pods.ts";
-import { podRecord } from "../../support/conductor-results.ts";
-import { startAtMs } from "../../support/operation-results.ts";
+import type { PodRecord } from "../../../schema/network/member-pods.ts";
+import { podRecord } from "../../support/results/conductor-results.ts";
+import { startAtMs } from "../../support/results/operation-results.ts";
 import { changed, experiments } from "../schema/advice/mistakes.ts";
 import { analysed, remarkedChecks, shortRun } from "./run.ts";
 

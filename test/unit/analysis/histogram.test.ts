@@ -8,7 +8,7 @@ import {
   percentilesMs,
 } from "../../../analysis/metrics/histogram.ts";
 import { Numbers, nearestRank, sorted } from "../../../analysis/metrics/numbers.ts";
-import { histogramOf } from "../../support/worker-results.ts";
+import { histogramOf } from "../../support/results/worker-results.ts";
 
 const latenciesUs = fc.array(fc.oneof(fc.integer({ min: 0, max: 5_000 }), fc.integer({ min: 0, max: 600_000_000 })), {
   minLength: 1,
@@ -69,7 +69,8 @@ test("the nearest rank is that of the sorted values, whatever was looked for bef
   const shares = fc.array(fc.double({ min: 0, max: 1, noNaN: true }));
   fc.assert(
     fc.property(values, shares, (all, looked) => {
-      const [inOrder, own] = [sorted(all), new Numbers()];
+      const inOrder = sorted(all);
+      const own = new Numbers();
       for (const value of all) own.push(value);
       for (const share of looked) {
         expect(nearestRank(own.all, share)).toBe(inOrder[Math.ceil(all.length * share) - 1]);

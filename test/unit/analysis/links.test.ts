@@ -3,10 +3,10 @@ import { Findings } from "../../../analysis/checks/check.ts";
 import { linksCheck } from "../../../analysis/checks/links.ts";
 import type { Protocol } from "../../../analysis/measured-run.ts";
 import { binomialTails } from "../../../analysis/metrics/link-aspects.ts";
-import { type NetworkEvidence, plainLink } from "../../../schema/links.ts";
-import type { FaultEvidence } from "../../../schema/run.ts";
-import { podRecord } from "../../support/conductor-results.ts";
-import { linkRun, type SimulatedLinks } from "../../support/link-results.ts";
+import { type NetworkEvidence, plainLink } from "../../../schema/links/links.ts";
+import type { FaultEvidence } from "../../../schema/run/spec.ts";
+import { podRecord } from "../../support/results/conductor-results.ts";
+import { linkRun, type SimulatedLinks } from "../../support/results/link-results.ts";
 
 const all = { at: "5s", for: "10s" };
 const leader = { isolate: { role: "leader" } };

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { judgeValidity } from "../../../analysis/checks/validity.ts";
-import { renderReport } from "../../../analysis/report/page.ts";
+import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import { matchingLines, sourceNames } from "../../../analysis/results/log-lines.ts";
 import { analysed, failedChecks, shortRun } from "./run.ts";
 

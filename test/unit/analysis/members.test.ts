@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import type { WholeRun } from "../../../analysis/measured-run.ts";
 import { memberGrid } from "../../../analysis/metrics/members.ts";
 import { analyseRun } from "../../../analysis/summary.ts";
-import type { SimulatedOperation } from "../../support/operation-results.ts";
-import { makeRunFolder, type RunOptions } from "../../support/results.ts";
+import type { SimulatedOperation } from "../../support/results/operation-results.ts";
+import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { shortRun, temporaryFolder } from "./run.ts";
 
 async function made(options: RunOptions = {}): Promise<{ run: WholeRun; operations: SimulatedOperation[] }> {

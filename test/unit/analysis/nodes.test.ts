@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { conclusion } from "../../../analysis/report/conclusion.ts";
-import { renderReport } from "../../../analysis/report/page.ts";
+import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import { analyseRun } from "../../../analysis/summary.ts";
-import type { PodRecord } from "../../../schema/member-pods.ts";
-import type { Environment } from "../../../schema/results.ts";
-import { podRecord } from "../../support/conductor-results.ts";
-import { startAtMs } from "../../support/operation-results.ts";
-import { editJson, makeRunFolder, type RunOptions } from "../../support/results.ts";
+import type { PodRecord } from "../../../schema/network/member-pods.ts";
+import type { Environment } from "../../../schema/results/run-files.ts";
+import { podRecord } from "../../support/results/conductor-results.ts";
+import { startAtMs } from "../../support/results/operation-results.ts";
+import { editJson, makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 
 interface Scene {
   readonly nodes?: readonly string[];

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { InputError } from "../../../schema/errors.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { parseMetric } from "../../../schema/metrics.ts";
-import type { WorkerResult } from "../../../schema/results.ts";
+import { parseMetric } from "../../../schema/objectives/metrics.ts";
+import type { WorkerResult } from "../../../schema/results/run-files.ts";
 import { type AnySystem, type SystemName, systemNames, systems } from "../../../schema/systems/index.ts";
 import { analysed } from "./run.ts";
 
@@ -61,7 +61,8 @@ function evidenceFor({ name, metric, fates, isMeasured }: Run): readonly string[
   const system = systems[name] as AnySystem;
   const having = (...wanted: readonly string[]) =>
     Object.keys(fates).filter((one) => wanted.includes(fates[one] ?? ""));
-  const [answered, served] = [having("served", "refused"), having("served")];
+  const answered = having("served", "refused");
+  const served = having("served");
   const writes = (of: readonly string[]) => of.filter((one) => system.writes.includes(one));
   const [family = ""] = metric.split(".");
   if (Object.hasOwn(system.metrics, family)) return isMeasured ? answered : [];

@@ -2,11 +2,11 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readRunRecord } from "../../../analysis/compare/runs.ts";
-import { writeReports } from "../../../analysis/report/files.ts";
+import { writeReports } from "../../../analysis/report/write-reports.ts";
 import { readRun } from "../../../analysis/results/read.ts";
 import { analyse } from "../../../analysis/summary.ts";
-import type { Summary } from "../../../schema/summary.ts";
-import { cutFile, editJson, makeRunFolder, type RunOptions } from "../../support/results.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
+import { cutFile, editJson, makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { shortRun, temporaryFolder } from "./run.ts";
 
 async function made(options: RunOptions = {}): Promise<string> {

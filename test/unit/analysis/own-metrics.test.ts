@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { describe, expect, test } from "vitest";
-import { withoutOlderFields } from "../../../analysis/results/older.ts";
-import { type Measurement, type WorkerResult, workerResultSchema } from "../../../schema/results.ts";
+import { withoutOlderFields } from "../../../analysis/results/older-formats.ts";
+import { type Measurement, type WorkerResult, workerResultSchema } from "../../../schema/results/run-files.ts";
 import { analysed, asSystem, remarkedChecks, shortRun } from "./run.ts";
 
 /** Analyses a run in which each of two workers measured this for the metric. */
@@ -104,8 +104,11 @@ describe("a worker.json of an older driver", () => {
       reference_ratio: {
         value: 0.5,
         reference: {
-          ...{ windows: 1, transfers: 1_000, ratio: 0.5 },
-          ...{ raw: { rate: 500, cpu_ms: 0.1 }, connector: { rate: 250, cpu_ms: 0.8 } },
+          windows: 1,
+          transfers: 1_000,
+          ratio: 0.5,
+          raw: { rate: 500, cpu_ms: 0.1 },
+          connector: { rate: 250, cpu_ms: 0.8 },
         },
       },
     });

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { checksumFile, checksumText } from "../../../analysis/results/checksums.ts";
 import { readRun } from "../../../analysis/results/read.ts";
 import { InputError } from "../../../schema/errors.ts";
-import { cutFile, editJson, makeRunFolder, type RunOptions } from "../../support/results.ts";
+import { cutFile, editJson, makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { analysed, failedChecks, shortRun, temporaryFolder } from "./run.ts";
 
 type Change = (folder: string) => Promise<void>;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { failureAdvice } from "../../../analysis/report/advice.ts";
-import type { PodRecord } from "../../../schema/member-pods.ts";
-import { podRecord } from "../../support/conductor-results.ts";
-import { startAtMs } from "../../support/operation-results.ts";
-import type { RunOptions } from "../../support/results.ts";
+import type { PodRecord } from "../../../schema/network/member-pods.ts";
+import { podRecord } from "../../support/results/conductor-results.ts";
+import { startAtMs } from "../../support/results/operation-results.ts";
+import type { RunOptions } from "../../support/results/results.ts";
 import { analysed, shortRun } from "./run.ts";
 
 const crash = { container: "kv", atMs: startAtMs + 5_000, exitCode: 3, reason: "Error" };
@@ -24,7 +24,10 @@ test("a member that ends by itself fails a run that is good otherwise, and the s
   expect(summary).toMatchObject({ verdict: "fail", valid: true, metrics: { restarts: 2 } });
   expect(summary.objectives.filter(({ met }) => !met)).toMatchObject([
     {
-      ...{ metric: "restarts", max: 0, value: 2, implied: true },
+      metric: "restarts",
+      max: 0,
+      value: 2,
+      implied: true,
       reason: expect.stringContaining("kv-1: container kv ended: Error, exit code 3, and 1 other exit"),
     },
   ]);

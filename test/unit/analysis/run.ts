@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { type Analysis, analyseRun } from "../../../analysis/summary.ts";
-import type { WorkerResult } from "../../../schema/results.ts";
-import type { Summary } from "../../../schema/summary.ts";
-import { makeRunFolder, type RunOptions } from "../../support/results.ts";
+import type { WorkerResult } from "../../../schema/results/run-files.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
+import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 
 /** A short run that is good in every respect: 100 operations a second for 10 s, the leader killed at 4 s. */
 export const shortRun: RunOptions = {

@@ -1,11 +1,11 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { type Evaluation, metricsVersion } from "../../../schema/observed.ts";
-import type { ConductorResult } from "../../../schema/results.ts";
-import type { FaultEvidence } from "../../../schema/run.ts";
-import { startAtMs } from "../../support/operation-results.ts";
-import type { RunOptions } from "../../support/results.ts";
+import type { ConductorResult } from "../../../schema/results/run-files.ts";
+import { type Evaluation, metricsVersion } from "../../../schema/results/telemetry-files.ts";
+import type { FaultEvidence } from "../../../schema/run/spec.ts";
+import { startAtMs } from "../../support/results/operation-results.ts";
+import type { RunOptions } from "../../support/results/results.ts";
 import { analysed } from "./run.ts";
 
 /** The result of scraping a member at a second of the measure phase. `unscraped`: Prometheus did not even try. */

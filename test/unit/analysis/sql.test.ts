@@ -6,9 +6,9 @@ import { ResultsDatabase } from "../../../analysis/sql/database.ts";
 import { namedQueries, type QueryName } from "../../../analysis/sql/queries.ts";
 import { analyseRun } from "../../../analysis/summary.ts";
 import { InputError } from "../../../schema/errors.ts";
-import { eventColumns } from "../../../schema/results.ts";
-import { type SimulatedOperation, startAtMs } from "../../support/operation-results.ts";
-import { cutFile, makeRunFolder, type RunOptions, withoutAccesses } from "../../support/results.ts";
+import { eventColumns } from "../../../schema/results/run-files.ts";
+import { type SimulatedOperation, startAtMs } from "../../support/results/operation-results.ts";
+import { cutFile, makeRunFolder, type RunOptions, withoutAccesses } from "../../support/results/results.ts";
 import { shortRun, temporaryFolder } from "./run.ts";
 
 async function opened(...folders: string[]): Promise<ResultsDatabase> {
@@ -70,7 +70,8 @@ describe("tables", () => {
   });
 
   test("tell of several runs, and of what each was hit by", async () => {
-    const [first, second] = [await made({ run: "run-a" }), await made({ run: "run-b", killAtMs: null, workers: 1 })];
+    const first = await made({ run: "run-a" });
+    const second = await made({ run: "run-b", killAtMs: null, workers: 1 });
     const database = await opened(first.folder, second.folder);
     expect((await database.query("SELECT run, workers FROM runs ORDER BY run")).rows).toEqual([
       ["run-a", 2],

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { byLevel } from "../../../analysis/metrics/merge.ts";
-import { renderReport } from "../../../analysis/report/page.ts";
-import type { RunOptions } from "../../support/results.ts";
+import { byLevel } from "../../../analysis/metrics/merge-workers.ts";
+import { renderReport } from "../../../analysis/report/html/run-page.ts";
+import type { RunOptions } from "../../support/results/results.ts";
 import { analysed, failedChecks, shortRun } from "./run.ts";
 
 test("the report has the figures of each stage", async () => {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { WholeRun } from "../../../analysis/measured-run.ts";
 import { floorOf, noiseFloors, noiseRules } from "../../../analysis/metrics/noise.ts";
-import { mserCut, steadiness } from "../../../analysis/metrics/steady.ts";
+import { mserCut, steadiness } from "../../../analysis/metrics/steady-state.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
-import type { RunOptions } from "../../support/results.ts";
+import type { RunOptions } from "../../support/results/results.ts";
 import { analysed } from "./run.ts";
 
 async function wholeOf(options: RunOptions): Promise<WholeRun> {
@@ -81,7 +81,9 @@ describe("noise floor", () => {
       const whole = await wholeOf({ ratePerSecond, serviceMs: (random) => logNormal(random, 5, sigma) });
       return noiseFloors(whole)["get.latency.p50"] ?? Number.NaN;
     };
-    const [few, many, spread] = [await floor(60, 0.5), await floor(600, 0.5), await floor(60, 1.5)];
+    const few = await floor(60, 0.5);
+    const many = await floor(600, 0.5);
+    const spread = await floor(60, 1.5);
     expect(few / many).toBeGreaterThan(1.8);
     expect(few / many).toBeLessThan(6);
     expect(spread).toBeGreaterThan(1.5 * few);

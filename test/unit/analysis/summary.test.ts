@@ -1,11 +1,11 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { timeline } from "../../../analysis/metrics/merge.ts";
+import { timeline } from "../../../analysis/metrics/merge-workers.ts";
 import { analyse } from "../../../analysis/summary.ts";
-import { summarySchema } from "../../../schema/summary.ts";
-import type { SimulatedOperation } from "../../support/operation-results.ts";
-import { cutFile, makeRunFolder } from "../../support/results.ts";
+import { summarySchema } from "../../../schema/results/summary.ts";
+import type { SimulatedOperation } from "../../support/results/operation-results.ts";
+import { cutFile, makeRunFolder } from "../../support/results/results.ts";
 import { analysed, shortRun, temporaryFolder } from "./run.ts";
 
 const measured = (truth: readonly SimulatedOperation[], name: string): SimulatedOperation[] =>

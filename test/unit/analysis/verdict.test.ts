@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { judgeObjectives } from "../../../analysis/objectives.ts";
 import { verdictOf } from "../../../analysis/summary.ts";
-import type { Objective } from "../../../schema/objectives.ts";
-import type { ObjectiveResult, Reason } from "../../../schema/summary.ts";
+import type { Objective } from "../../../schema/objectives/objectives.ts";
+import type { ObjectiveResult, Reason } from "../../../schema/results/summary.ts";
 
 const reason: Reason = { check: "workers", text: "Worker 1 was lost.", fix: "Run again." };
 const result = (met: boolean): ObjectiveResult => ({ metric: "success_ratio", kind: "ratio", value: 0.5, met });

@@ -6,10 +6,10 @@ import { runSearch, searchesFaults } from "../../../cli/studies/fault-search.ts"
 import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
 import { isComplete, newRecord } from "../../../cli/studies/study.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import type { Seen } from "../../../schema/study/break.ts";
+import type { Seen } from "../../../schema/study/fault-search.ts";
 import { type LoadedStudy, loadStudy } from "../../../schema/study/load.ts";
 import type { StudyRecord, StudyRun } from "../../../schema/study/record.ts";
-import { clock } from "../../support/studies.ts";
+import { clock } from "../../support/results/studies.ts";
 import { runRecord } from "../compare/support.ts";
 
 let folder: string;

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { frameOf, objectivesFor } from "../../../analysis/break/frame.ts";
-import { type Schedule, settingsOf, writtenFault } from "../../../analysis/break/schedule.ts";
-import { FaultSearch } from "../../../analysis/break/search.ts";
+import { frameOf, objectivesFor } from "../../../analysis/fault-search/base-experiment.ts";
+import { type Schedule, settingsOf, writtenFault } from "../../../analysis/fault-search/schedule.ts";
+import { FaultSearch } from "../../../analysis/fault-search/search.ts";
 import { deploymentOf } from "../../../cli/studies/stack-runs.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { allows, faultChoices } from "../../../schema/study/fault-choices.ts";
 import { twinPartitions } from "../../../schema/study/twin-partitions.ts";
-import { SimulatedFaults, type Weakness } from "../../support/simulated-faults.ts";
+import { SimulatedFaults, type Weakness } from "../../support/results/simulated-faults.ts";
 
 const load = (settings: Record<string, string> = {}) => loadExperiment("examples/cometbft.yaml", settings);
 const withTwins = (of: string) => ({ "network.twins": `{of: ${of}, share: [config/priv_validator_key.json]}` });
@@ -15,7 +15,11 @@ async function search(settings: Record<string, string>, weaknesses: Record<strin
   const { experiment } = await load(settings);
   const choices = faultChoices(experiment);
   const found = new FaultSearch({
-    ...{ seed: 1, choices, atOnce: 2, recoverMs: 15_000, forMs: minutes * 60_000 },
+    seed: 1,
+    choices,
+    atOnce: 2,
+    recoverMs: 15_000,
+    forMs: minutes * 60_000,
     allows: (faults) =>
       allows(
         experiment,

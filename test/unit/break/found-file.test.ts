@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { foundFile } from "../../../analysis/break/found-file.ts";
-import { frameOf, objectivesFor } from "../../../analysis/break/frame.ts";
-import { settingsOf } from "../../../analysis/break/schedule.ts";
+import { frameOf, objectivesFor } from "../../../analysis/fault-search/base-experiment.ts";
+import { foundFile } from "../../../analysis/fault-search/reproducer-file.ts";
+import { settingsOf } from "../../../analysis/fault-search/schedule.ts";
 import { checkersOf, propertiesOf } from "../../../checkers/index.ts";
 import { loadExperiment, parseExperiment } from "../../../schema/load.ts";
 import { allows, faultChoices } from "../../../schema/study/fault-choices.ts";

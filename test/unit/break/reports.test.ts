@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { seenIn } from "../../../analysis/break/seen.ts";
-import { ruledOut, ruledOutText, triedFaults } from "../../../analysis/break/tried.ts";
+import { ruledOut, ruledOutText, triedFaults } from "../../../analysis/fault-search/coverage.ts";
+import { seenIn } from "../../../analysis/fault-search/run-findings.ts";
+import { studyOutcome, studyText } from "../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../analysis/study/page.ts";
 import { renderStudyMarkdown } from "../../../analysis/study/reports.ts";
-import { studyOutcome, studyText } from "../../../analysis/study/words.ts";
-import type { Seen } from "../../../schema/study/break.ts";
+import type { Seen } from "../../../schema/study/fault-search.ts";
 import { type Found, type StudyRecord, studyRecordVersion } from "../../../schema/study/record.ts";
-import { podRecord } from "../../support/conductor-results.ts";
+import { podRecord } from "../../support/results/conductor-results.ts";
 import { analysed } from "../analysis/run.ts";
 import { runRecord } from "../compare/support.ts";
 
@@ -30,8 +30,15 @@ async function searched(runs: number, found: readonly Found[] = [], changes: Par
     seen,
   };
   const record: StudyRecord = {
-    ...{ schema: studyRecordVersion, study: "break-kv", id: "20260115-120000", experiment: "kv", digest: "" },
-    ...{ vary: {}, repeat: 3, current: null, found: [...found] },
+    schema: studyRecordVersion,
+    study: "break-kv",
+    id: "20260115-120000",
+    experiment: "kv",
+    digest: "",
+    vary: {},
+    repeat: 3,
+    current: null,
+    found: [...found],
     runs: Array.from({ length: runs }, (_, index) => {
       const run = `run-${index}`;
       return { ...made, run, record: runRecord(run, {}) };

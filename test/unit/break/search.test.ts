@@ -1,15 +1,19 @@
 import { expect, test } from "vitest";
-import type { SearchPlan } from "../../../analysis/break/explore.ts";
-import { type Schedule, scheduleText } from "../../../analysis/break/schedule.ts";
-import { FaultSearch } from "../../../analysis/break/search.ts";
+import type { SearchPlan } from "../../../analysis/fault-search/generate-schedule.ts";
+import { type Schedule, scheduleText } from "../../../analysis/fault-search/schedule.ts";
+import { FaultSearch } from "../../../analysis/fault-search/search.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { faultChoices } from "../../../schema/study/fault-choices.ts";
-import { SimulatedFaults, type Weakness } from "../../support/simulated-faults.ts";
+import { SimulatedFaults, type Weakness } from "../../support/results/simulated-faults.ts";
 
 const { experiment } = await loadExperiment("examples/kv.yaml");
 const choices = faultChoices(experiment, ["kill", "pause", "partition", "delay"]);
 const planFor = (seed: number, minutes: number) => ({
-  ...{ seed, choices, atOnce: 2, recoverMs: 15_000, allows: () => true },
+  seed,
+  choices,
+  atOnce: 2,
+  recoverMs: 15_000,
+  allows: () => true,
   forMs: minutes * 60_000,
 });
 
@@ -72,7 +76,8 @@ test("a loss that shows in one run of ten is told as that", () => {
     const found = search(new SimulatedFaults({ "lost-writes": seldom }, seed), planFor(seed, 40));
     return found.findings.get("lost-writes")?.counted ?? [];
   });
-  const [broke, of] = [told.reduce((sum, one) => sum + one.broke, 0), told.reduce((sum, one) => sum + one.of, 0)];
+  const broke = told.reduce((sum, one) => sum + one.broke, 0);
+  const of = told.reduce((sum, one) => sum + one.of, 0);
   expect(told.length).toBeGreaterThan(seeds.length / 2);
   expect(broke / of).toBeLessThan(0.5);
 });

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { seenIn } from "../../../analysis/break/seen.ts";
-import type { ConductorResult } from "../../../schema/results.ts";
-import { podRecord } from "../../support/conductor-results.ts";
-import { startAtMs } from "../../support/operation-results.ts";
-import type { RunOptions } from "../../support/results.ts";
+import { seenIn } from "../../../analysis/fault-search/run-findings.ts";
+import type { ConductorResult } from "../../../schema/results/run-files.ts";
+import { podRecord } from "../../support/results/conductor-results.ts";
+import { startAtMs } from "../../support/results/operation-results.ts";
+import type { RunOptions } from "../../support/results/results.ts";
 import { analysed } from "../analysis/run.ts";
 import { durability, supply } from "../analysis/validity-cases/changes.ts";
 

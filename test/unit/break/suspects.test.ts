@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Tried } from "../../../analysis/break/experience.ts";
-import { suspects } from "../../../analysis/break/suspects.ts";
+import type { Tried } from "../../../analysis/fault-search/history.ts";
+import { suspects } from "../../../analysis/fault-search/suspects.ts";
 
 /** Returns the suspects among faults 0 to `count - 1`. Fault n hits member-n from n × 10 s for 5 s. */
 function suspectsOf(count: number, atMs: number | null, text = "", skipped = -1): string[] {

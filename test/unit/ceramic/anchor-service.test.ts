@@ -51,7 +51,8 @@ function podOf(graph: readonly RenderedResource[]) {
 
 describe("ceramic-anchor-service", () => {
   test("takes the stand-in's place where images can be pulled, which nobody but it and its chain can tell", async () => {
-    const [here, there] = [await graphOf(false), await graphOf(true)];
+    const here = await graphOf(false);
+    const there = await graphOf(true);
     expect(there.map(({ urn }) => urn)).toEqual(here.map(({ urn }) => urn));
     const others = there.filter((resource, index) => JSON.stringify(resource) !== JSON.stringify(here[index]));
     expect(others.map(({ name }) => name)).toEqual([

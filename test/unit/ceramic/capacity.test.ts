@@ -21,6 +21,7 @@ test("ten peers ask for what both their containers request, sidecar and init con
 });
 
 test("ten peers fit a node of 8 cores and 16 GiB, and neither half the cores nor half the memory", () => {
-  const [cpu, memory] = [sum(needs.pods.map((pod) => pod.cpu)), sum(needs.pods.map((pod) => pod.memory))];
+  const cpu = sum(needs.pods.map((pod) => pod.cpu));
+  const memory = sum(needs.pods.map((pod) => pod.memory));
   expect([cpu > 4, cpu <= 8, memory > 8 * gibi, memory <= 16 * gibi]).toEqual([true, true, true, true]);
 });

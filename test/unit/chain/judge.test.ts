@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../support/simulated-chain.ts";
+import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../support/chains/simulated-chain.ts";
 
 /** Judges a plain chain in which one member, or every member, differs. */
 function judgeWith(

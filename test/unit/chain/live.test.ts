@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { heightsChart } from "../../../analysis/report/heights.ts";
-import { secondsOf } from "../../../cli/ui/seconds.ts";
-import { specOf } from "../../support/simulated-chain.ts";
+import { heightsChart } from "../../../analysis/report/charts/block-heights.ts";
+import { secondsOf } from "../../../cli/ui/time-series.ts";
+import { specOf } from "../../support/chains/simulated-chain.ts";
 
 const progress = {
   phase: "measure",

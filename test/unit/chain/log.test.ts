@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { judgeSimulated, loadToMs, plainChain, type SimulatedChain, type View } from "../../support/simulated-chain.ts";
+import {
+  judgeSimulated,
+  loadToMs,
+  plainChain,
+  type SimulatedChain,
+  type View,
+} from "../../support/chains/simulated-chain.ts";
 
 /** A log with one position for each transaction of the load. `defect` changes what a member shows. */
 function logWith(defect: (member: number, ms: number, head: number) => Partial<View> | "down" = () => ({})) {

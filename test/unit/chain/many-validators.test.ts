@@ -3,10 +3,10 @@ import { endpointsOf, type GroupPlan, planGroups, planSetup } from "../../../com
 import { planRun } from "../../../components/workload/run-spec.ts";
 import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
-import { runSpecSchema } from "../../../schema/run.ts";
+import { runSpecSchema } from "../../../schema/run/spec.ts";
 import { faultChoices } from "../../../schema/study/fault-choices.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
-import { stubSection } from "../../support/stub-chain.ts";
+import { stubSection } from "../../support/chains/stub-chain.ts";
 
 const ordinals = (length: number, first = 0): number[] => Array.from({ length }, (_, index) => first + index);
 const weights = ordinals(200).map((ordinal) => (ordinal === 150 ? 200 : 1));

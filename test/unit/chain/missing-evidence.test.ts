@@ -10,8 +10,8 @@ import {
   plainShape,
   type Shape,
   withLossObjective,
-} from "../../support/chain-shapes.ts";
-import { judgeObserved } from "../../support/simulated-chain.ts";
+} from "../../support/chains/chain-shapes.ts";
+import { judgeObserved } from "../../support/chains/simulated-chain.ts";
 
 const shapes: Shape[] = [plainShape, { ...plainShape, emptyHeights: "absent", depth: 2 }];
 const cases = shapes.flatMap((shape, place) =>

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { plainLink } from "../../../schema/links.ts";
-import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../support/simulated-chain.ts";
+import { plainLink } from "../../../schema/links/links.ts";
+import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../support/chains/simulated-chain.ts";
 
 /** A chain that makes no block between two times. Its operations wait for their block, so they fail during a permanent halt. */
 function halting(fromMs: number, untilMs = Infinity, changes: Partial<SimulatedChain> = {}) {

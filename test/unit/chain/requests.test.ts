@@ -5,7 +5,7 @@ import { json } from "node:stream/consumers";
 import { describe, expect, type TestContext, test } from "vitest";
 import { planRun } from "../../../components/workload/run-spec.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { runSpecSchema } from "../../../schema/run.ts";
+import { runSpecSchema } from "../../../schema/run/spec.ts";
 import { NoBlock, UnreadableAnswer } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { checkServer } from "../../../workloads/custom/conformance.ts";
@@ -13,7 +13,7 @@ import { blocks, connect, role } from "../../../workloads/custom/connector.ts";
 import { clientSchema } from "../../../workloads/custom/parameters.ts";
 import { prepareNetwork } from "../../../workloads/custom/prepare.ts";
 import { blocks as quorumBlocks } from "../../../workloads/quorum/connector.ts";
-import { type StubShape, stubChain, stubSection } from "../../support/stub-chain.ts";
+import { type StubShape, stubChain, stubSection } from "../../support/chains/stub-chain.ts";
 
 const endpointAt = (url: string, ordinal = 0) => ({ group: "member", ordinal, pod: `member-${ordinal}`, url });
 
@@ -64,7 +64,8 @@ describe("a replicated log", () => {
     const spec = specOf(log());
     const read = async (position: number) =>
       await blocks(spec.parameters)?.block(endpointAt("http://node:1"), position);
-    const [first, second] = [await read(1), await read(2)];
+    const first = await read(1);
+    const second = await read(2);
     expect([spec.chain?.isLog, first?.transactions, second?.transactions]).toEqual([true, ["same"], ["same"]]);
     expect(first?.hash).not.toBe(second?.hash);
     await expect(read(3)).rejects.toThrow(NoBlock);
@@ -96,7 +97,8 @@ describe("the prepare request", () => {
   });
 
   test("ends the run with its last failure", async (t) => {
-    const [client, node] = [clientSchema.parse(specOf(network).parameters), await rpcServer(t, () => "exists")];
+    const client = clientSchema.parse(specOf(network).parameters);
+    const node = await rpcServer(t, () => "exists");
     await expect(prepareNetwork(client, node, 0)).rejects.toThrow(/prepare did not succeed at member-0.*is false/);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { judgeSimulated, plainChain, type SimulatedChain } from "../../support/simulated-chain.ts";
+import { judgeSimulated, plainChain, type SimulatedChain } from "../../support/chains/simulated-chain.ts";
 
 const objectives = [{ metric: "lost_transactions", max: 0 }];
 

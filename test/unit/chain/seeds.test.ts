@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { healthyChain, judgeSimulated, randomOf, type SimulatedChain } from "../../support/simulated-chain.ts";
+import { healthyChain, judgeSimulated, randomOf, type SimulatedChain } from "../../support/chains/simulated-chain.ts";
 
 const seeds = Array.from({ length: 200 }, (_, seed) => seed);
 const limitMs = 300_000;
@@ -80,11 +80,9 @@ describe("on simulated chains with 200 seeds", () => {
     async () => {
       const stops = judgements((chain, { between, oneOf }) => {
         const { view } = chain;
-        const [stuck, atMs, isSilent] = [
-          between(1, chain.members - 1),
-          oneOf(0, between(0, 10_000)),
-          oneOf(true, false),
-        ];
+        const stuck = between(1, chain.members - 1);
+        const atMs = oneOf(0, between(0, 10_000));
+        const isSilent = oneOf(true, false);
         chain.view = (member, ms) =>
           member !== stuck || ms < atMs ? view(member, ms) : isSilent ? undefined : view(member, atMs);
         return stuck;
@@ -102,7 +100,9 @@ describe("on simulated chains with 200 seeds", () => {
     async () => {
       const defects = judgements((chain, { between }) => {
         const { placesOf } = chain;
-        const [twice, firstLost, lost] = [1_000 + 250 * between(0, 20), 8_000 + 250 * between(0, 10), between(0, 3)];
+        const twice = 1_000 + 250 * between(0, 20);
+        const firstLost = 8_000 + 250 * between(0, 10);
+        const lost = between(0, 3);
         chain.placesOf = (id, sentMs) => {
           if (sentMs >= firstLost && sentMs < firstLost + 250 * lost && sentMs % 250 === 0) return [];
           return placesOf(id, sentMs).flatMap((height) =>

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Defect, defects, judgeShape, plainShape, randomShape } from "../../support/chain-shapes.ts";
+import { type Defect, defects, judgeShape, plainShape, randomShape } from "../../support/chains/chain-shapes.ts";
 import { variables } from "../../support/level.ts";
 
 const kinds = [undefined, ...(Object.keys(defects) as Defect[])];

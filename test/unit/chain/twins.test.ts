@@ -1,22 +1,24 @@
 import { describe, expect, test } from "vitest";
-import { frameOf } from "../../../analysis/break/frame.ts";
-import { settingsOf } from "../../../analysis/break/schedule.ts";
+import { frameOf } from "../../../analysis/fault-search/base-experiment.ts";
+import { settingsOf } from "../../../analysis/fault-search/schedule.ts";
 import { unexpectedExits } from "../../../analysis/metrics/pod-changes.ts";
 import { endpointsOf, type GroupPlan, planGroups, planSetup } from "../../../components/custom/custom-plan.ts";
 import { planRun } from "../../../components/workload/run-spec.ts";
 import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment.ts";
-import { plainLink } from "../../../schema/links.ts";
+import { plainLink } from "../../../schema/links/links.ts";
 import { defineExperiment } from "../../../schema/load.ts";
-import { runSpecSchema } from "../../../schema/run.ts";
+import { runSpecSchema } from "../../../schema/run/spec.ts";
 import { type FaultChoice, faultChoices } from "../../../schema/study/fault-choices.ts";
 import { UnreadableAnswer } from "../../../workloads/core/connector.ts";
-import { podRecord } from "../../support/conductor-results.ts";
-import { judgeSimulated, plainChain, type SimulatedChain, type View } from "../../support/simulated-chain.ts";
-import { stubSection } from "../../support/stub-chain.ts";
+import { judgeSimulated, plainChain, type SimulatedChain, type View } from "../../support/chains/simulated-chain.ts";
+import { stubSection } from "../../support/chains/stub-chain.ts";
+import { podRecord } from "../../support/results/conductor-results.ts";
 
 const experimentWith = (network: object, ...faults: object[]) =>
   defineExperiment({
-    ...{ schema: "orrery/v1", name: "x", faults },
+    schema: "orrery/v1",
+    name: "x",
+    faults,
     network: {
       system: "custom",
       image: "node:1",

@@ -5,7 +5,7 @@ import { Hono } from "hono";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { postPreview } from "../../../ci/github.ts";
 import { EnvironmentError, InputError } from "../../../schema/errors.ts";
-import type { Preview } from "../../../schema/preview.ts";
+import type { Preview } from "../../../schema/results/preview.ts";
 import { previewOf } from "./sample.ts";
 
 /** The part of GitHub's API that is used, over loopback, with one pull request and its comments in memory. */

@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { writeBaseline } from "../../../analysis/compare/baseline.ts";
 import { matchFiles, readBaselines } from "../../../ci/job-inputs.ts";
-import { baselineVersion } from "../../../schema/comparison.ts";
+import { baselineVersion } from "../../../schema/results/comparison.ts";
 import { action, runAction } from "../../support/action.ts";
 import { execute } from "../../support/cli.ts";
 import { commitBase, git } from "../../support/repository.ts";

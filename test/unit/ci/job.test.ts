@@ -6,9 +6,9 @@ import { analyse } from "../../../analysis/summary.ts";
 import { checkExperiment, type ExperimentJob } from "../../../ci/job-experiment.ts";
 import { publishJob, writeJobReports } from "../../../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../../../ci/job-result.ts";
-import { type Baseline, baselineVersion } from "../../../schema/comparison.ts";
-import type { Summary } from "../../../schema/summary.ts";
-import { makeRunFolder, type RunOptions } from "../../support/results.ts";
+import { type Baseline, baselineVersion } from "../../../schema/results/comparison.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
+import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { runRecord } from "../compare/support.ts";
 
 const folder = await mkdtemp(join(tmpdir(), "orrery-job-"));

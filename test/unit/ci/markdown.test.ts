@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { engineChanges } from "../../../ci/engine.ts";
 import { previewMarkdown } from "../../../ci/markdown.ts";
-import { previewSchema } from "../../../schema/preview.ts";
+import { previewSchema } from "../../../schema/results/preview.ts";
 import { changeWith, previewOf, stackWith } from "./sample.ts";
 
 test("a preview reads as recorded", async () => {

@@ -1,4 +1,9 @@
-import { type Preview, previewVersion, type ResourceChange, type StackPreview } from "../../../schema/preview.ts";
+import {
+  type Preview,
+  previewVersion,
+  type ResourceChange,
+  type StackPreview,
+} from "../../../schema/results/preview.ts";
 
 /** A change of a volume claim template, with single fields replaced. */
 export function changeWith(overrides: Partial<ResourceChange> = {}): ResourceChange {

@@ -141,10 +141,8 @@ describe("without a cluster", () => {
 
   test("options may come before the file, which may be standard input", async () => {
     const args = ["--image", "kv=example.org/kv:1", "driver=example.org/driver:2"];
-    const [first, last] = [
-      await orrery(["render", ...args, "-"], environment, experiment),
-      await orrery(["render", "examples/kv.yaml", ...args], environment),
-    ];
+    const first = await orrery(["render", ...args, "-"], environment, experiment);
+    const last = await orrery(["render", "examples/kv.yaml", ...args], environment);
     expect(first).toEqual(last);
     expect(first.stdout).toMatch(/image: example\.org\/driver:2$/m);
   });
@@ -160,7 +158,8 @@ describe("without a cluster", () => {
 
   test("a root secret makes manifests whole, and the same file makes the same", async () => {
     const args = ["render", "examples/kv.yaml", "--root-secret", join(folder, "root")];
-    const [first, again] = [await orrery(args, environment), await orrery(args, environment)];
+    const first = await orrery(args, environment);
+    const again = await orrery(args, environment);
     expect(first.stdout).toMatch(/^ {2}group-key: [0-9a-f]{64}$/m);
     expect(first.stdout).not.toContain("(secret)");
     expect(again.stdout).toBe(first.stdout);

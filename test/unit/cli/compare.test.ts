@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { loadVerb } from "../../../cli/verbs.ts";
-import { comparisonSchema } from "../../../schema/comparison.ts";
+import { loadVerb } from "../../../cli/command-list.ts";
 import { InputError } from "../../../schema/errors.ts";
+import { comparisonSchema } from "../../../schema/results/comparison.ts";
 import { orrery } from "../../support/cli.ts";
 import { logNormal } from "../../support/random.ts";
-import { cutFile, makeRunFolder, type RunOptions } from "../../support/results.ts";
+import { cutFile, makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 
 const program = new Command().exitOverride();
 for (const name of ["compare", "baseline"]) program.addCommand(await loadVerb(name));
@@ -37,7 +37,9 @@ async function makeRuns(ids: readonly string[], slowdown: number, other: RunOpti
 
 const ids = (day: number, count = 6): string[] =>
   Array.from({ length: count }, (_, index) => `202601${day}-12000${index}`);
-const [before, same, slow] = [ids(10), ids(11), ids(12)];
+const before = ids(10);
+const same = ids(11);
+const slow = ids(12);
 const damaged = "20260113-120000";
 const wider = "20260114-120000";
 

@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { fileConfig } from "../../../cli/pulumi/stack-file.ts";
 import { readExperiment } from "../../../cli/read-experiment.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
-import { deployedState, fakeHome, fakePulumi } from "../../support/fake-pulumi.ts";
+import { deployedState, fakeHome, fakePulumi } from "../../support/stubs/fake-pulumi.ts";
 
 /** Keramik's way: a Network is deployed, and Simulations that name its namespace run on it one after the other. */
 const network = `keramik-${process.pid}`;

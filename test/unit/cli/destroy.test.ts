@@ -5,8 +5,8 @@ import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { findStack } from "../../../cli/pulumi/find-stack.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
-import { deployedState, fakeHome, fakePulumi } from "../../support/fake-pulumi.ts";
-import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
+import { deployedState, fakeHome, fakePulumi } from "../../support/stubs/fake-pulumi.ts";
+import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 /** `orrery destroy` with a fake pulumi and stub clusters: when it lets pulumi begin. test/e2e/error-recovery.test.ts has the rest. */
 const context = "default";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { ExperimentStack } from "../../../cli/pulumi/stack.ts";
-import { fakeHome } from "../../support/fake-pulumi.ts";
+import { fakeHome } from "../../support/stubs/fake-pulumi.ts";
 import { writeProgram } from "../toolchain/support.ts";
 
 test("pulumi outlives the terminal it was started from, and has the PATH that it was given", async () => {

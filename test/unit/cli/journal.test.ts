@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { beginJournal, journalOf, notedConductor } from "../../../cli/journal/journal.ts";
-import { podNotes } from "../../../cli/journal/note-pods.ts";
+import { podNotes } from "../../../cli/journal/record-pods.ts";
 import { forgetUncollected } from "../../../cli/journal/uncollected.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { JournalReader, pulse } from "../../../cli/ui/follow-journal.ts";
-import { secondsOf } from "../../../cli/ui/seconds.ts";
+import { secondsOf } from "../../../cli/ui/time-series.ts";
 import { loadExperiment } from "../../../schema/load.ts";
-import { journaledSpec, statusAfter } from "../../support/journals.ts";
+import { journaledSpec, statusAfter } from "../../support/results/journals.ts";
 
 const quiet = { ...createConsole(true), info() {}, warn() {}, live() {} };
 

@@ -4,7 +4,9 @@ import { readCommands } from "../../../cli/kv/prompt.ts";
 
 /** A prompt whose commands answer their words; `wait` answers when it is told to, and `fail` fails. */
 function open({ terminal }: { readonly terminal: boolean }) {
-  const [input, output, errors] = [new PassThrough(), new PassThrough(), new PassThrough()];
+  const input = new PassThrough();
+  const output = new PassThrough();
+  const errors = new PassThrough();
   const waiting = Promise.withResolvers<string>();
   const carriedOut: string[][] = [];
   const texts = { output: "", errors: "" };

@@ -82,7 +82,9 @@ test("a backend's files tell which namespaces its stacks have, and which they ha
   });
   const uids = ["current", "compressed", "emptied", "removed", "replaced", "unknown"];
   expect(Object.fromEntries(await stackRecords(backend, uids))).toEqual({
-    ...{ current: "deployed", compressed: "deployed", emptied: "deployed" },
+    current: "deployed",
+    compressed: "deployed",
+    emptied: "deployed",
     removed: { lastKnown: at("10:00") },
     replaced: { lastKnown: at("10:00") },
   });

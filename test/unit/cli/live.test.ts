@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { follow, type Screen } from "../../../cli/commands/watch.ts";
 import { describeLive, type LiveStyle, liveView, renderLive, smoothRates } from "../../../cli/terminal/live.ts";
 import { RunFailure } from "../../../schema/errors.ts";
-import { plainLink } from "../../../schema/links.ts";
-import type { FaultEvidence, Progress, RunSpec, RunStatus } from "../../../schema/run.ts";
+import { plainLink } from "../../../schema/links/links.ts";
+import type { FaultEvidence, Progress, RunSpec, RunStatus } from "../../../schema/run/spec.ts";
 
 const startAtMs = 1_000_000;
 

@@ -67,7 +67,8 @@ test("a CometBFT network takes at most 50 lines of YAML, 15 lines of script and 
   const { stdout, stderr } = await orreryNew("cometbft");
   expect(JSON.parse(stdout), stderr).toEqual(["cometbft.yaml", "setup/cometbft.sh", "package.json", ".gitignore"]);
   const linesOf = async (file: string) => (await readFile(join(cwd, file), "utf8")).trimEnd().split("\n");
-  const [yaml, script] = [await linesOf("cometbft.yaml"), await linesOf("setup/cometbft.sh")];
+  const yaml = await linesOf("cometbft.yaml");
+  const script = await linesOf("setup/cometbft.sh");
   expect(yaml.length).toBeLessThanOrEqual(50);
   expect(script.length).toBeLessThanOrEqual(15);
   // The first line has the path of the installation.

@@ -6,8 +6,8 @@ import { explain } from "../../../cli/pulumi/pulumi-errors.ts";
 import { ExperimentStack } from "../../../cli/pulumi/stack.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
-import { fakeHome } from "../../support/fake-pulumi.ts";
-import { fakeTool } from "../../support/fake-tool.ts";
+import { fakeHome } from "../../support/stubs/fake-pulumi.ts";
+import { fakeTool } from "../../support/stubs/fake-tool.ts";
 
 /** What pulumi 3.246 prints when its program throws: the plan so far on standard output, the error on standard error. */
 const plan = "Previewing update (kv-local):\n+ pulumi:pulumi:Stack: (create)\n";

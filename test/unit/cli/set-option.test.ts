@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { loadVerb, verbGroups } from "../../../cli/command-list.ts";
 import { findExperiment } from "../../../cli/pulumi/find-stack.ts";
-import { loadVerb, verbGroups } from "../../../cli/verbs.ts";
 
 const takeExperiments = Object.values(verbGroups)
   .flatMap(Object.keys)

@@ -152,7 +152,8 @@ describe("what a killed command left unfinished", () => {
       const status = { manager: "kubelet", operation: "Update" };
       return { ...claim, outputs: { __fieldManager, metadata: { managedFields: [status, ...managedFields] } } };
     };
-    const [made, taken] = ["pulumi-kubernetes-1", "pulumi-kubernetes-2"];
+    const made = "pulumi-kubernetes-1";
+    const taken = "pulumi-kubernetes-2";
     const known = [managed(made, made, taken), managed(made, "kubectl"), managed(made), claim];
     expect(withFieldManagers({ resources: known })).toBeUndefined();
     const state = withFieldManagers({ resources: [...known, managed(taken, "kubectl", made)] });

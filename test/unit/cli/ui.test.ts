@@ -3,14 +3,14 @@ import { get, type IncomingMessage, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { writeReports } from "../../../analysis/report/files.ts";
+import { writeReports } from "../../../analysis/report/write-reports.ts";
 import { analyse } from "../../../analysis/summary.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
-import { pageOfRun } from "../../../cli/ui/page-of-run.ts";
 import { RunList } from "../../../cli/ui/run-list.ts";
+import { pageOfRun } from "../../../cli/ui/serve-run.ts";
 import { type RunningPage, servePage } from "../../../cli/ui/server.ts";
-import { linesUntil, writeJournal } from "../../support/journals.ts";
-import { makeRunFolder } from "../../support/results.ts";
+import { linesUntil, writeJournal } from "../../support/results/journals.ts";
+import { makeRunFolder } from "../../support/results/results.ts";
 
 const noSignals = { command: new AbortController().signal, children: new AbortController().signal };
 let results: string;

@@ -8,8 +8,8 @@ import { findUncollected, forgetUncollected, noteUncollected } from "../../../cl
 import { ConductorClient } from "../../../cli/stages/load/conductor-client.ts";
 import { hasResults, mayHaveResults } from "../../../cli/stages/load/failed-run.ts";
 import { loadExperiment } from "../../../schema/load.ts";
-import type { RunStatus } from "../../../schema/run.ts";
-import { stubApiServer } from "../../support/https-server.ts";
+import type { RunStatus } from "../../../schema/run/spec.ts";
+import { stubApiServer } from "../../support/stubs/https-server.ts";
 
 test("a run that was begun can be found with the experiment it had, until it is collected", async () => {
   const results = await mkdtemp(join(tmpdir(), "orrery-uncollected-test-"));

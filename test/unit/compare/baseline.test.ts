@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { makeBaseline, overlayOfBaseline, readBaseline, writeBaseline } from "../../../analysis/compare/baseline.ts";
 import { readRunRecord } from "../../../analysis/compare/runs.ts";
 import { InputError } from "../../../schema/errors.ts";
-import type { SimulatedOperation } from "../../support/operation-results.ts";
-import { makeRunFolder } from "../../support/results.ts";
+import type { SimulatedOperation } from "../../support/results/operation-results.ts";
+import { makeRunFolder } from "../../support/results/results.ts";
 import { temporaryFolder } from "../toolchain/support.ts";
 
 describe("a baseline", () => {

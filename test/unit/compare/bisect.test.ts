@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type BisectOptions, bisect, type RunVersion } from "../../../analysis/compare/bisect.ts";
-import type { RunRecord } from "../../../schema/comparison.ts";
+import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { noisy, runsOf } from "./support.ts";
 
 const metric = "get.latency.p99";

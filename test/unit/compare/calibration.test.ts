@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type CompareOptions, compareRuns, type Side } from "../../../analysis/compare/compare.ts";
-import type { Comparison } from "../../../schema/comparison.ts";
+import type { Comparison } from "../../../schema/results/comparison.ts";
 import {
   binomialAtMost,
   busyRuns,
@@ -14,7 +14,7 @@ import {
   simulatedMedians,
   simulatedRuns,
   trial,
-} from "../../support/variation.ts";
+} from "../../support/results/variation.ts";
 
 /** Counts wrong comparisons. Every trial is seeded, so the counts are the same each time. */
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { compareRuns } from "../../../analysis/compare/compare.ts";
-import type { Finding, RunRecord } from "../../../schema/comparison.ts";
+import type { Finding, RunRecord } from "../../../schema/results/comparison.ts";
 import { runRecord } from "./support.ts";
 
 /** Windows of one network, recorded on the local cluster; see `conditions` in the file. */

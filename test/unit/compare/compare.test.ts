@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { compareRuns } from "../../../analysis/compare/compare.ts";
 import { parseThreshold } from "../../../analysis/compare/metrics.ts";
 import { leastRuns, noetherRuns } from "../../../analysis/compare/runs-needed.ts";
-import type { RunRecord } from "../../../schema/comparison.ts";
 import { InputError } from "../../../schema/errors.ts";
+import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { noisy, runRecord, runsOf } from "./support.ts";
 
 const p99 = "get.latency.p99";
@@ -77,7 +77,8 @@ describe("the outcome", () => {
   });
 
   test("follows the threshold that is asked for", () => {
-    const [first, second] = [runsOf(p99, quiet, "a"), runsOf(p99, scaled(others, 1.1), "b")];
+    const first = runsOf(p99, quiet, "a");
+    const second = runsOf(p99, scaled(others, 1.1), "b");
     const lenient = { thresholds: [parseThreshold("*.latency.p99=20%")] };
     expect(compareRuns(side(first), side(second), lenient).outcome).toBe("pass");
   });
@@ -147,7 +148,8 @@ describe("one metric", () => {
   });
 
   test("of the served share is judged by its share, since a backlog moves it by a little", () => {
-    const [first, second] = [noisy(11, 8, 1, 0.004), noisy(12, 8, 1, 0.004)];
+    const first = noisy(11, 8, 1, 0.004);
+    const second = noisy(12, 8, 1, 0.004);
     const findings = [1, 0.9].map((by) => {
       const comparison = compareValues(first, scaled(second, by), "achieved_ratio");
       return comparison.metrics[0]?.finding;

@@ -4,8 +4,8 @@ import { compareRuns } from "../../../analysis/compare/compare.ts";
 import { readRunRecord, recordOf as recordOfRun } from "../../../analysis/compare/runs.ts";
 import { renderComparison } from "../../../analysis/compare/text.ts";
 import { addChecker } from "../../../checkers/index.ts";
-import type { RunRecord } from "../../../schema/comparison.ts";
-import { makeRunFolder, type RunOptions } from "../../support/results.ts";
+import type { RunRecord } from "../../../schema/results/comparison.ts";
+import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { analysed, temporaryFolder } from "../analysis/run.ts";
 import { noisy, runRecord } from "./support.ts";
 

@@ -243,7 +243,8 @@ describe("the interval", () => {
 
   test("holds the truth at least as often as it says", () => {
     const trials = 400;
-    let [above, below] = [0, 0];
+    let above = 0;
+    let below = 0;
     for (let trial = 0; trial < trials; trial += 1) {
       const found = intervalOf(noisy(2 * trial, 10, 10, 0.1), noisy(2 * trial + 1, 10, 10, 0.1));
       above += (found?.high ?? 0) < 0 ? 1 : 0;

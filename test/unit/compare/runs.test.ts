@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { readRunRecord } from "../../../analysis/compare/runs.ts";
-import { cutFile, makeRunFolder, type RunOptions } from "../../support/results.ts";
+import { cutFile, makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 
 const short: RunOptions = {
   run: "run-1",

@@ -1,4 +1,4 @@
-import type { RunRecord } from "../../../schema/comparison.ts";
+import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 
 /** A record of a run as a comparison reads it; alike in all conditions unless told otherwise. */

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { agentObjects } from "../../../components/workload/fault-agents.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { runSpecSchema } from "../../../schema/run.ts";
+import { runSpecSchema } from "../../../schema/run/spec.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { objectsOf } from "../../support/graph.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseExperiment } from "../../../schema/load.ts";
-import { type PlannedUpgrade, runSpecSchema } from "../../../schema/run.ts";
+import { type PlannedUpgrade, runSpecSchema } from "../../../schema/run/spec.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 
 const example = readFileSync("examples/custom.yaml", "utf8");

@@ -52,7 +52,10 @@ const experimentOf = (
   actions: readonly object[] = [],
 ): Experiment =>
   defineExperiment({
-    ...{ schema: "orrery/v1", name: "old", network: { system, ...network }, actions },
+    schema: "orrery/v1",
+    name: "old",
+    network: { system, ...network },
+    actions,
     workload: { operations: { [operations[system]]: 1 }, arrival: { rate: "1/s" }, phases: { measure: "60s" } },
   } as unknown as WrittenExperiment);
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { holdScript } from "../../../components/workload/holds.ts";
 import { loadExperiment } from "../../../schema/load.ts";
-import { holdName, podShell } from "../../../schema/run.ts";
+import { holdName, podShell } from "../../../schema/run/spec.ts";
 import { systemNames } from "../../../schema/systems/index.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { imagesOf } from "../../../components/images.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
-import { runSpecSchema } from "../../../schema/run.ts";
+import { runSpecSchema } from "../../../schema/run/spec.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { objectsOf } from "../../support/graph.ts";

@@ -3,13 +3,15 @@ import { describe, expect, test } from "vitest";
 import { planGroups } from "../../../components/custom/custom-plan.ts";
 import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
-import { runSpecSchema } from "../../../schema/run.ts";
+import { runSpecSchema } from "../../../schema/run/spec.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { objectsOf } from "../../support/graph.ts";
 
 const experimentWith = (fields: object, network: object = {}) =>
   defineExperiment({
-    ...{ schema: "orrery/v1", name: "x", ...fields },
+    schema: "orrery/v1",
+    name: "x",
+    ...fields,
     network: {
       system: "custom",
       image: "node:1",

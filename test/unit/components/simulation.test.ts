@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { planRun, runDeadlineSeconds } from "../../../components/workload/run-spec.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { referenceLimitMs, runSpecSchema } from "../../../schema/run.ts";
+import { referenceLimitMs, runSpecSchema } from "../../../schema/run/spec.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { closesAtMs } from "../../../workloads/conductor/run-times.ts";
 import { loadExample } from "../../support/experiments.ts";
@@ -76,10 +76,8 @@ describe("the graph of the kv example", () => {
   });
 
   test("another number of members is another scale: no member that runs is touched", async () => {
-    const [few, many] = [
-      await sampleGraph(withNetwork({ replicas: 3 })),
-      await sampleGraph(withNetwork({ replicas: 5 })),
-    ];
+    const few = await sampleGraph(withNetwork({ replicas: 3 }));
+    const many = await sampleGraph(withNetwork({ replicas: 5 }));
     const changed = many.filter(
       (resource, index) => JSON.stringify(resource.inputs) !== JSON.stringify(few[index]?.inputs),
     );
@@ -121,7 +119,8 @@ test("the Job does not give up on a driver that compares itself with a raw sende
     const written = { schema: "orrery/v1", name: "q", seed: 1, network: { system: "quorum" }, workload };
     return parseExperiment(JSON.stringify(written), "q.yaml").experiment;
   };
-  const [plain, comparing] = [quorum({}), quorum({ reference: {} })];
+  const plain = quorum({});
+  const comparing = quorum({ reference: {} });
   expect(comparing.workload.parameters).toMatchObject({ reference: { transfers: 2_000, pairs: 4 } });
   expect(runDeadlineSeconds(comparing) - runDeadlineSeconds(plain)).toBe(referenceLimitMs / 1000);
 });

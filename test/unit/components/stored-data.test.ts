@@ -2,10 +2,10 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { changesOf, compareData, type DataRecord, recordOf } from "../../../components/kubernetes/stored-data.ts";
 import { storedData } from "../../../components/systems.ts";
+import { outgrownKey } from "../../../schema/actions/upgrades.ts";
 import { InputError } from "../../../schema/errors.ts";
 import type { Experiment, WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
-import { outgrownKey } from "../../../schema/upgrades.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { type GraphData, graphData, growth, losses } from "../../support/graph-data.ts";
 
@@ -37,7 +37,9 @@ test("a version of the members that cannot use the data any more would lose it",
     const workload = { operations: { put: 1 }, arrival: { rate: "1/s" }, phases: { measure: "5s" } };
     return storedData(defineExperiment({ schema: "orrery/v1", name: "x", network, workload }), { pullsImages: false });
   };
-  const [old, next, newest] = [dataOf("kv:1"), dataOf("kv:2"), dataOf("kv:3")];
+  const old = dataOf("kv:1");
+  const next = dataOf("kv:2");
+  const newest = dataOf("kv:3");
   const known = { ...recordOf(old), [outgrownKey]: JSON.stringify({ [old.version ?? ""]: next.version }) };
   expect([next, newest].flatMap((wanted) => changesOf(known, wanted))).toEqual([]);
   const reason = "kv:2 changed the data on the volumes during a run, and kv:1 can no longer use it.";
@@ -57,15 +59,20 @@ const networks = {
   }),
   quorum: fc.record({
     system: fc.constant("quorum"),
-    ...{ client: fc.constantFrom("goquorum", "geth"), consensus: fc.constantFrom("qbft", "ibft", "raft", "clique") },
+    client: fc.constantFrom("goquorum", "geth"),
+    consensus: fc.constantFrom("qbft", "ibft", "raft", "clique"),
     nodes: fc.integer({ min: 2, max: 4 }),
-    ...{ chainId: fc.constantFrom(1337, 4242), blockPeriod: fc.constantFrom("1s", "2s") },
-    ...{ gasLimit: fc.constantFrom(10_000_000, 480_000_000), accounts: fc.constantFrom(8, 64) },
+    chainId: fc.constantFrom(1337, 4242),
+    blockPeriod: fc.constantFrom("1s", "2s"),
+    gasLimit: fc.constantFrom(10_000_000, 480_000_000),
+    accounts: fc.constantFrom(8, 64),
     allocations: fc.constantFrom([], [{ address: `0x${"aa".repeat(20)}`, balance: "5 ether" }]),
     privacy: fc.constantFrom("none", "constellation", "tessera"),
     layout: fc.constantFrom("one-set", "set-per-node"),
     volumes: fc.constantFrom(undefined, { path: "/data", hosts: ["a"] }, { path: "/data", hosts: ["a", "b"] }),
-    ...{ storage: size, deterministic: fc.boolean(), cpu: fc.constantFrom("50m", "100m") },
+    storage: size,
+    deterministic: fc.boolean(),
+    cpu: fc.constantFrom("50m", "100m"),
   }),
   ceramic: fc.record({
     system: fc.constant("ceramic"),
@@ -74,7 +81,9 @@ const networks = {
     groups: fc.uniqueArray(
       fc.record({
         name: fc.constantFrom("one", "two", "three"),
-        ...{ storage: size, storageClass, index: fc.constantFrom("sqlite", "postgres") },
+        storage: size,
+        storageClass,
+        index: fc.constantFrom("sqlite", "postgres"),
         ipfs: fc.record({ kind: fc.constantFrom("go", "rust"), storage: size, storageClass }),
       }),
       { minLength: 1, maxLength: 2, selector: ({ name }) => name },
@@ -100,7 +109,8 @@ function variants(system: keyof typeof networks): fc.Arbitrary<Experiment> {
 function written(system: keyof typeof networks, parts: object): Experiment | undefined {
   const workload = {
     operations: { [operations[system]]: 1 },
-    ...{ arrival: { rate: "1/s" }, phases: { measure: "10s" } },
+    arrival: { rate: "1/s" },
+    phases: { measure: "10s" },
   };
   try {
     return defineExperiment({ schema: "orrery/v1", name: "x", workload, ...parts } as unknown as WrittenExperiment);

@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, expect, test } from "vitest";
-import type { Endpoint, RunSpec } from "../../../schema/run.ts";
+import type { Endpoint, RunSpec } from "../../../schema/run/spec.ts";
 import type { Connector, Outcome } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { connect, role } from "../../../workloads/dht/connector.ts";
@@ -75,7 +75,10 @@ const specOf = (run: string, endpoints: readonly Endpoint[]) =>
 let sequence = 0;
 const perform = (operation: string, subject?: unknown): Promise<Outcome> =>
   (connector.operations[operation] ?? expect.fail())({
-    ...{ sequence: sequence++, random: seededRandom(sequence), headers: {}, subject },
+    sequence: sequence++,
+    random: seededRandom(sequence),
+    headers: {},
+    subject,
     remainingMs: () => 2_000,
   });
 

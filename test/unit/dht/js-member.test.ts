@@ -28,7 +28,8 @@ test("every mistake in the environment is reported at once", () => {
 
 test("the image has the packages that a member imports, in the versions tested here", async () => {
   const read = async (path: string) => JSON.parse(await readFile(join(root, path), "utf8"));
-  const [ours, image] = [await read("package.json"), await read("images/dht-js/package.json")];
+  const ours = await read("package.json");
+  const image = await read("images/dht-js/package.json");
   const tested = { ...ours.dependencies, ...ours.devDependencies };
   const imported = new Set([
     ...(await importedPackages(join(root, "nodes/dht-js"))),
@@ -71,8 +72,13 @@ describe("the HTTP interface", () => {
     const { text } = await post("/provide", '{"Content":"aGVsbG8="}');
     const measured = { Duration: 1_500_000, Error: "" };
     expect(JSON.parse(text)).toEqual({
-      ...{ CID: "bafkreibm6jg3ux5qumhcn2b3flc3tyu6dmlb4xa7u5bf44yegnrjhc4yeq", ...measured, RoutingTableSize: 7 },
-      ...{ Measurements: [{ Step: "provide", ...measured }], PeersAsked: 3, Hops: 2, Records: 0 },
+      CID: "bafkreibm6jg3ux5qumhcn2b3flc3tyu6dmlb4xa7u5bf44yegnrjhc4yeq",
+      ...measured,
+      RoutingTableSize: 7,
+      Measurements: [{ Step: "provide", ...measured }],
+      PeersAsked: 3,
+      Hops: 2,
+      Records: 0,
     });
   });
 

@@ -39,7 +39,12 @@ function begin(): Ledger {
 }
 
 const found = (cid: string): Row => ({
-  ...{ peer: "peer", cid, routingTableSize: 3, seconds: 0.1, error: null, createdAt: new Date() },
+  peer: "peer",
+  cid,
+  routingTableSize: 3,
+  seconds: 0.1,
+  error: null,
+  createdAt: new Date(),
 });
 
 test("what a member measures after a restart belongs to its new row", async () => {

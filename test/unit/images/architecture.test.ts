@@ -6,13 +6,13 @@ import { contentTag } from "../../../images/archives.ts";
 import { writeContexts } from "../../../images/contexts.ts";
 import { runsOn } from "../../../images/image-architectures.ts";
 import { upstreamImage } from "../../../images/table.ts";
-import { assembledImage } from "../../../schema/assembled-image.ts";
-import { folderImage } from "../../../schema/folder-image.ts";
+import { assembledImage } from "../../../schema/images/assembled-image.ts";
+import { folderImage } from "../../../schema/images/folder-image.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
 import { hostArchitecture } from "../../../toolchain/architecture.ts";
 import { orrery } from "../../support/cli.ts";
-import { stubDocker } from "../../support/stub-docker.ts";
+import { stubDocker } from "../../support/stubs/stub-docker.ts";
 
 const host = hostArchitecture();
 const other = host === "amd64" ? "arm64" : "amd64";

@@ -10,7 +10,7 @@ import { contentTag } from "../../../images/archives.ts";
 import { buildFileOf, imagesIn } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
 import { compilerImages, type ImageName, recipeOf } from "../../../images/table.ts";
-import { assembledImage, goProgramName } from "../../../schema/assembled-image.ts";
+import { assembledImage, goProgramName } from "../../../schema/images/assembled-image.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { findImages, planImages } from "../../../targets/images.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
@@ -67,10 +67,8 @@ test.each([{ packages: ["curl"] }, { go }, { conda: ["etcd=3.4.16"] }, { files: 
 test("conda packages need a version, come with the C library, and determine the image", async () => {
   const folder = await scratch();
   await expect(imageOf(folder, { conda: ["etcd"] })).rejects.toThrow("a name and a version");
-  const [old, fixed] = [
-    await imageOf(folder, { conda: ["etcd=3.4.9"] }),
-    await imageOf(folder, { conda: ["etcd=3.4.16"] }),
-  ];
+  const old = await imageOf(folder, { conda: ["etcd=3.4.9"] });
+  const fixed = await imageOf(folder, { conda: ["etcd=3.4.16"] });
   expect(old).not.toBe(fixed);
   expect(await buildFileOf(old)).toMatch(/install libc6 .*\nCOPY conda \/usr\/local\n/s);
   vi.stubEnv("PATH", folder);
@@ -109,7 +107,8 @@ test("local files are relative to the experiment, keep their modes, and determin
 });
 
 test("Docker compiles the Go program, also where it substitutes a published image", async () => {
-  const [name, context] = [assembledImage({ go, pull: "example/node:1" }), await scratch()];
+  const name = assembledImage({ go, pull: "example/node:1" });
+  const context = await scratch();
   const text = await buildFileOf(name);
   expect(imagesIn(text)).toEqual([compilerImages.GO]);
   expect(text).toContain(`RUN sh /go-install.sh ${go} `);

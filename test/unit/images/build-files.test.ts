@@ -5,8 +5,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { buildFileOf, imagesIn, lastStageOf } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
 import { compilerImages, type ImageName, images, recipeOf, upstreamImage } from "../../../images/table.ts";
-import { assembledImage } from "../../../schema/assembled-image.ts";
-import { packagesImage } from "../../../schema/packages-image.ts";
+import { assembledImage } from "../../../schema/images/assembled-image.ts";
+import { packagesImage } from "../../../schema/images/packages-image.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 
 const names = [

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { contentTag } from "../../../images/archives.ts";
 import { recipeOf } from "../../../images/table.ts";
-import { folderImage } from "../../../schema/folder-image.ts";
+import { folderImage } from "../../../schema/images/folder-image.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 import { findImages } from "../../../targets/images.ts";

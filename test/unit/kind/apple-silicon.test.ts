@@ -12,7 +12,7 @@ import { compilerImages, upstreamImage } from "../../../images/table.ts";
 import { kindModule } from "../../../kind/connection.ts";
 import { kindPreflight } from "../../../kind/doctor.ts";
 import { kindKubeconfig } from "../../../kind/paths.ts";
-import { assemblyOf } from "../../../schema/assembled-image.ts";
+import { assemblyOf } from "../../../schema/images/assembled-image.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { findImages, planImages } from "../../../targets/images.ts";
 import { imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
@@ -20,8 +20,8 @@ import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
 import { forgetReachability } from "../../../toolchain/network.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
 import { examples } from "../../support/examples.ts";
-import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
-import { stubDocker } from "../../support/stub-docker.ts";
+import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
+import { stubDocker } from "../../support/stubs/stub-docker.ts";
 
 beforeEach(() => {
   forgetReachability(async () => undefined); // every registry answers

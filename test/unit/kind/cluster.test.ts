@@ -89,7 +89,8 @@ test("a cluster is absent, running, or in a bad state that is told", async () =>
 });
 
 test("after a failed creation nothing is left and one error says why", async () => {
-  const [fixture, message] = ["create-port-taken", /a port is taken[\s\S]*127\.0\.0\.1:8088[\s\S]*http-port/];
+  const fixture = "create-port-taken";
+  const message = /a port is taken[\s\S]*127\.0\.0\.1:8088[\s\S]*http-port/;
   await fake("docker", present);
   await fake("kind", { "create cluster": { fixture, code: 1 }, "delete cluster": { fixture: "delete-none" } });
   const failure = await createCluster(context, options).catch((error: Error) => error);

@@ -16,7 +16,8 @@ describe("link addresses", () => {
   test("lie in 198.19.128.0/17, outside the Service range, and are told apart from each other", () => {
     fc.assert(
       fc.property(index, index, (a, b) => {
-        const [left, right] = [linkOf(a), linkOf(b)];
+        const left = linkOf(a);
+        const right = linkOf(b);
         expect(number(left.hostAddress)).toBeGreaterThan(number("198.19.128.0"));
         expect(number(left.nodeAddress)).toBeLessThan(number("198.19.255.255"));
         expect(number(left.nodeAddress) - number(left.hostAddress)).toBe(1);

@@ -13,10 +13,10 @@ import {
   kubeadmConfig,
   kubeletConfig,
 } from "../../../local/cluster/config.ts";
+import { holdsSysResource } from "../../../local/cluster/machine-traits.ts";
 import { clusterPaths } from "../../../local/cluster/paths.ts";
 import { quote, runScript } from "../../../local/cluster/services.ts";
 import { readState, writeState } from "../../../local/cluster/state.ts";
-import { holdsSysResource } from "../../../local/cluster/traits.ts";
 
 const paths = clusterPaths({ clusters: "/srv/it's here/clusters", locks: "/srv/locks" });
 const input: ConfigInput = {

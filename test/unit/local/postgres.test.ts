@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { postgresPart } from "../../../images/postgres.ts";
-import { mergeFolders } from "../../../toolchain/packages.ts";
+import { mergeFolders } from "../../../toolchain/install/packages.ts";
 
 test.each([
   ["debian 12", ["postgresql-15", "libicu72", "libssl3"], undefined],

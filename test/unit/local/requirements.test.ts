@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { requireCapableMachine } from "../../../local/cluster/requirements.ts";
-import { findOnPath } from "../../../toolchain/find.ts";
+import { findOnPath } from "../../../toolchain/find-program.ts";
 import { tools } from "../../../toolchain/versions.ts";
-import { fakeTool } from "../../support/fake-tool.ts";
+import { fakeTool } from "../../support/stubs/fake-tool.ts";
 
 const found = await findOnPath({ ...tools["util-linux"], programs: ["unshare"] }, process.env);
 const unshare = process.getuid?.() === 0 ? found.programs?.unshare : undefined;

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { Endpoint, RunSpec } from "../../../schema/run.ts";
+import type { Endpoint, RunSpec } from "../../../schema/run/spec.ts";
 import { checkServer } from "../../../workloads/mesh/conformance.ts";
 import { connect } from "../../../workloads/mesh/connector.ts";
 import { freePort, until } from "../workloads/support/processes.ts";
@@ -21,7 +21,8 @@ beforeAll(async () => {
   const licence = join(folder, "licence");
   await writeFile(licence, "a licence\n");
   const start = async (role: string, more: Readonly<Record<string, string>>) => {
-    const [http, peer] = [await freePort(), await freePort()];
+    const http = await freePort();
+    const peer = await freePort();
     const env = { MESH_LICENCE: licence, MESH_HTTP_PORT: String(http), MESH_PEER_PORT: String(peer), ...more };
     children.push(spawn(process.execPath, ["test/fixtures/mesh-peer/peer.js", role], { env, stdio: "inherit" }));
     return { http, peer };

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, expect, test } from "vitest";
 import type { Report } from "../../../checkers/delivery/reports.ts";
-import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run.ts";
+import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
 import type { Connector, Outcome } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { connect, role } from "../../../workloads/mesh/connector.ts";
@@ -50,15 +50,13 @@ class Mesh {
     const others = Array.from({ length: size }, (_, other) => other).filter((other) => other !== ordinal);
     const ms = (other: number) => 10_000 * Math.abs(other - ordinal);
     return {
-      ...{
-        name: `mesh-${ordinal}`,
-        plan: "r1",
-        restarted: false,
-        written: 4,
-        longestGapMs: 1_010,
-        outages: [],
-        links: [],
-      },
+      name: `mesh-${ordinal}`,
+      plan: "r1",
+      restarted: false,
+      written: 4,
+      longestGapMs: 1_010,
+      outages: [],
+      links: [],
       neighbours: others.filter((other) => Math.abs(other - ordinal) === 1).map((other) => `mesh-${other}`),
       received: others.map((other) => ({ writer: `mesh-${other}`, latency: [[ms(other), 4]] })),
       catchUps: [],
@@ -91,7 +89,9 @@ async function begin(faults: RunSpec["faults"] = [], size = 3): Promise<readonly
 let sequence = 0;
 const perform = (operation: string): Promise<Outcome> =>
   (connector.operations[operation] ?? expect.fail())({
-    ...{ sequence: sequence++, random: seededRandom(sequence), headers: {} },
+    sequence: sequence++,
+    random: seededRandom(sequence),
+    headers: {},
     remainingMs: () => 2_000,
   });
 
@@ -144,8 +144,14 @@ test("latencies of all pairs are put together, those of neighbours too", async (
   expect([...mesh.reportUrls]).toEqual(["/report"]);
   const { pairs } = (await connector.tables?.()) ?? {};
   expect(pairs?.rows).toContainEqual({
-    ...{ writer: 0, reader: 2, hops: 2, written: 4, received: 4 },
-    ...{ p50_ms: 20, p99_ms: 20, max_ms: 20 },
+    writer: 0,
+    reader: 2,
+    hops: 2,
+    written: 4,
+    received: 4,
+    p50_ms: 20,
+    p99_ms: 20,
+    max_ms: 20,
   });
 });
 
@@ -171,7 +177,8 @@ test("the time to catch up counts from when a fault was seen to end; a peer that
     catchUps: [5_000, 15_700].map((atMs) => ({ ...update, atMs: fromMs + atMs })),
   });
   mesh.reports.set(1, { restarted: true, outages: [behind(20_000, 20_200)] });
-  const [cut, killed] = [fromMs + 10_000, fromMs + 19_000];
+  const cut = fromMs + 10_000;
+  const killed = fromMs + 19_000;
   const measured = await measure(fromMs, [
     { kind: "partition", actedAtMs: cut, healedAtMs: fromMs + 15_600, links: [], members: [] },
     { kind: "kill", actedAtMs: killed, members: [{ ordinal: 1, readyAtMs: fromMs + 20_100 }] as never },

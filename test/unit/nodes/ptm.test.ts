@@ -8,7 +8,7 @@ import { readConfig } from "../../../nodes/ptm/config.ts";
 import { closeEnvelope, openEnvelope } from "../../../nodes/ptm/envelope.ts";
 import { memberKeys } from "../../../nodes/ptm/keys.ts";
 import { hashOf, open, payloadFor, seal } from "../../../nodes/ptm/payload.ts";
-import { groupKey, keyOf, PtmNetwork, type PtmProcess } from "../../support/ptm.ts";
+import { groupKey, keyOf, PtmNetwork, type PtmProcess } from "../../support/chains/ptm.ts";
 
 let network: PtmNetwork | undefined;
 afterEach(async () => {
@@ -215,7 +215,8 @@ test("members authenticate each other: strangers and forgeries are refused, and 
     const answer = await fetch(url, { method: "POST", body: JSON.stringify(envelope) });
     return { status: answer.status, text: await answer.text() };
   };
-  const [own, stranger] = [memberKeys(groupKey, 0), memberKeys("99".repeat(32), 0)];
+  const own = memberKeys(groupKey, 0);
+  const stranger = memberKeys("99".repeat(32), 0);
   const sealed = payloadFor(seal(Buffer.from("payload"), own, [keyOf(1)]), keyOf(1));
 
   const genuine = closeEnvelope("push", sealed, own, keyOf(1));

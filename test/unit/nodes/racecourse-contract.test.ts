@@ -12,7 +12,7 @@ import {
   sendCall,
   sendContract,
 } from "../../../nodes/racecourse/contract.ts";
-import { type Chain, startChain } from "../../support/chain.ts";
+import { type Chain, startChain } from "../../support/chains/anvil.ts";
 
 const accounts = accountsFrom("ab".repeat(32), 3);
 const [first, second, third] = accounts.players as [Wallet, Wallet, Wallet];

@@ -4,7 +4,7 @@ import { accountsFrom } from "../../../nodes/racecourse/accounts.ts";
 import { Course, type Snapshot } from "../../../nodes/racecourse/course.ts";
 import { type RunningServer, startServer } from "../../../nodes/racecourse/server.ts";
 import { settingsFrom } from "../../../nodes/racecourse/settings.ts";
-import { type Chain, startChain } from "../../support/chain.ts";
+import { type Chain, startChain } from "../../support/chains/anvil.ts";
 
 const key = "cd".repeat(32);
 const accounts = accountsFrom(key, 2);

@@ -8,12 +8,14 @@ import { defineExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { UnreadableAnswer } from "../../../workloads/core/connector.ts";
 import { blocks } from "../../../workloads/quorum/chain.ts";
+import { StubChain, type StubNode } from "../../support/chains/quorum-stub.ts";
 import { objectsOf } from "../../support/graph.ts";
-import { StubChain, type StubNode } from "../../support/quorum-stub.ts";
 
 const experimentWith = (network: object, ...faults: object[]) =>
   defineExperiment({
-    ...{ schema: "orrery/v1", name: "x", faults },
+    schema: "orrery/v1",
+    name: "x",
+    faults,
     network: { system: "quorum", accounts: 1, ...network },
     workload: { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases: { measure: "60s" } },
   } as WrittenExperiment) as ExperimentOf<"quorum">;

@@ -95,8 +95,12 @@ test("so they are from --set, from a recorded file with changes, and from TypeSc
     schema: "orrery/v1",
     name: "shop",
     network: {
-      ...{ system: "custom", image: "registry.example/node:1", ports: { http: 8080 } },
-      ...{ env: { PORT: 8080, DEBUG: true }, args: ["--port", 8080], operations: { get: { get: "/{key}" } } },
+      system: "custom",
+      image: "registry.example/node:1",
+      ports: { http: 8080 },
+      env: { PORT: 8080, DEBUG: true },
+      args: ["--port", 8080],
+      operations: { get: { get: "/{key}" } },
     },
     workload: { operations: workload.operations, arrival: { rate: "10/s" }, phases: { measure: "10s" } },
   });

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { digitsLostIn } from "../../../schema/exact-numbers.ts";
+import { digitsLostIn } from "../../../schema/files/exact-numbers.ts";
 import { type Changes, type LoadedExperiment, loadExperiment, parseExperiment } from "../../../schema/load.ts";
 
 const big = "1000000000000000001";

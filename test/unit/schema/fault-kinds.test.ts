@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import type { FaultTraits } from "../../../schema/fault-definition.ts";
+import type { FaultTraits } from "../../../schema/faults/definition.ts";
 import {
   faultKinds,
   faultTraits,
@@ -8,7 +8,7 @@ import {
   memberFaultKinds,
   usualFaults,
   volumeFaults,
-} from "../../../schema/faults.ts";
+} from "../../../schema/faults/faults.ts";
 import { systemNames } from "../../../schema/systems/index.ts";
 
 const name = `"(?:${faultKinds.join("|")})"`;

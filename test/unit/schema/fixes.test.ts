@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { toProblem } from "../../../schema/fix-text.ts";
-import { linkProblems } from "../../../schema/link-problems.ts";
+import { toProblem } from "../../../schema/advice/fixes.ts";
+import { linkProblems } from "../../../schema/links/problems.ts";
 
 test("a role that no member has is refused where there is no other role to propose, too", () => {
   const [finding] = linkProblems({ isolate: { role: "leader" } }, { members: 3, holders: {} }, "faults[0].links");

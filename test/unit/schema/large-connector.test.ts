@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { parseDocument } from "yaml";
-import { includeFiles } from "../../../schema/included-files.ts";
-import { loadOwnConnector } from "../../../workloads/custom/own-connector.ts";
+import { includeFiles } from "../../../schema/files/included-files.ts";
+import { loadOwnConnector } from "../../../workloads/custom/user-connector.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "large-connector-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { planRun } from "../../../components/workload/run-spec.ts";
-import { planProfile, profileNames } from "../../../schema/link-profiles.ts";
-import { linkProfileSchema, plainLink } from "../../../schema/links.ts";
+import { linkProfileSchema, plainLink } from "../../../schema/links/links.ts";
+import { planProfile, profileNames } from "../../../schema/links/profiles.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { runSpecSchema } from "../../../schema/run.ts";
+import { runSpecSchema } from "../../../schema/run/spec.ts";
 
 const pods = (count: number): string[] => Array.from({ length: count }, (_, index) => `kv-${index}`);
 

@@ -2,8 +2,8 @@ import { rm, writeFile } from "node:fs/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { storedSettings } from "../../../cli/pulumi/stack-file.ts";
 import { InputError } from "../../../schema/errors.ts";
+import { parseYaml, yamlValue } from "../../../schema/files/parse-yaml.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { parseYaml, yamlValue } from "../../../schema/parse-yaml.ts";
 
 const long = (part: string) => part.repeat(600_000 / part.length);
 

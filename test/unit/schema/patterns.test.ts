@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
-import { Language } from "../../../schema/expressions.ts";
+import { compilePattern, patternError, withTimeLimit } from "../../../schema/expressions/regex.ts";
+import { logPatternError, otherReadings, unambiguous } from "../../../schema/expressions/regex-dialects.ts";
+import { Language } from "../../../schema/expressions/templates.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { lineMatcher, visibleText } from "../../../schema/log-text.ts";
-import { logPatternError, otherReadings, unambiguous } from "../../../schema/pattern-dialects.ts";
-import { compilePattern, patternError, withTimeLimit } from "../../../schema/patterns.ts";
+import { lineMatcher, visibleText } from "../../../schema/logs/line-matcher.ts";
 import { changed, experiments } from "./advice/mistakes.ts";
 
 const { raw } = String;
@@ -72,7 +72,8 @@ test("patterns of JavaScript, which earlier releases used, match the same lines"
 });
 
 test("white space is the same set of characters as in JavaScript", () => {
-  const [space, other] = [compilePattern(raw`^\s$`), compilePattern(raw`^\S$`)];
+  const space = compilePattern(raw`^\s$`);
+  const other = compilePattern(raw`^\S$`);
   const characters = Array.from({ length: 0x3100 }, (_, code) => String.fromCharCode(code)).concat("\ufeff");
   expect(characters.filter((one) => space.test(one) !== /\s/.test(one) || other.test(one) !== /\S/.test(one))).toEqual(
     [],

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { hasPages, imagesOf } from "../../../components/images.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { traitsOf } from "../../../schema/promql.ts";
+import { traitsOf } from "../../../schema/observe/promql.ts";
 
 const kv = parse(await readFile("examples/kv.yaml", "utf8")) as object;
 const load = (promql: string, observe = {}) =>

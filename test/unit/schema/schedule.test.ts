@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { levelsOf, nextAbove, scheduleOf, stretchesOf } from "../../../schema/schedule.ts";
+import { levelsOf, nextAbove, scheduleOf, stretchesOf } from "../../../schema/workload/schedule.ts";
 
 const phases = { warmup: 2_000, measure: 20_000 };
 const ramp = [

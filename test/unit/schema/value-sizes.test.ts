@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { averageSize, sizeAt, type ValueSizes, valueSizeSchema } from "../../../schema/value-sizes.ts";
+import { averageSize, sizeAt, type ValueSizes, valueSizeSchema } from "../../../schema/workload/value-sizes.ts";
 import { valueMaker } from "../../../workloads/core/values.ts";
 
 const parse = (written: unknown) => valueSizeSchema("32B").parse(written);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { outlook, withinBudget } from "../../../analysis/study/next.ts";
+import { outlook, withinBudget } from "../../../analysis/study/next-run.ts";
 import { combinationsOf } from "../../../schema/study/record.ts";
 
 const vary = { "network.replicas": ["3", "5", "7"], "workload.arrival.rate": ["30/s", "100/s", "300/s"] };

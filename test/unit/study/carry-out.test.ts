@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { studyText } from "../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../analysis/study/page.ts";
-import { studyText } from "../../../analysis/study/words.ts";
 import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
 import { StackRuns } from "../../../cli/studies/stack-runs.ts";
 import { isComplete, newRecord, runStudy } from "../../../cli/studies/study.ts";
@@ -11,7 +11,7 @@ import { createConsole } from "../../../cli/terminal/console.ts";
 import { Interrupted } from "../../../cli/terminal/interrupt.ts";
 import { loadStudy } from "../../../schema/study/load.ts";
 import { type StudyRecord, type StudyRun, settingsText } from "../../../schema/study/record.ts";
-import { clock, SimulatedRuns } from "../../support/studies.ts";
+import { clock, SimulatedRuns } from "../../support/results/studies.ts";
 import { temporaryFolder } from "../toolchain/support.ts";
 
 const study = await loadStudy("examples/study-kv.yaml");
@@ -34,7 +34,8 @@ test("every combination is run as often as it says, network by network, in an or
   const record = await carryOut(newRecord(study, new Date(0)), new SimulatedRuns(network));
   const order = orderOf(record);
   expect(order).toHaveLength(18);
-  const [first, second] = [order.slice(0, 9), order.slice(9)];
+  const first = order.slice(0, 9);
+  const second = order.slice(9);
   expect(new Set(first).size).toBe(9);
   expect([...first].sort()).toEqual([...second].sort());
   expect(first).not.toEqual(second);
@@ -90,7 +91,8 @@ test("a study with repeat and without vary runs the same experiment several time
 
 /** Runs a study in which the runs that `forks` selects have a violation. */
 async function withForks(file: string, forks: (step: StudyStep, index: number) => boolean) {
-  const [loaded, simulated] = [await loadStudy(file), new SimulatedRuns(network)];
+  const loaded = await loadStudy(file);
+  const simulated = new SimulatedRuns(network);
   const make = async (step: StudyStep): Promise<StudyRun> => {
     const count = JSON.parse(step.settings["network.twins.of"] ?? "[]").length;
     const isForked = forks(step, simulated.made.length);
@@ -127,7 +129,8 @@ test("a study of twins deploys a network for every run, and states how many the 
 describe("a run that needs a new network", () => {
   /** Returns what the runner did before it would have started the run. */
   async function prepare(file: string, wasDeployed: boolean, earlier?: Pick<StudyRecord, "wasDeployed">) {
-    const [loaded, steps] = [await loadStudy(file), [] as string[]];
+    const loaded = await loadStudy(file);
+    const steps = [] as string[];
     class Stub extends StudyRuns {
       override get wasDeployed() {
         return wasDeployed;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { rankTest } from "../../../analysis/compare/rank-test.ts";
 import { compareStudies } from "../../../analysis/study/compare.ts";
-import { simulatedStudy } from "../../support/studies.ts";
+import { simulatedStudy } from "../../support/results/studies.ts";
 
 const metrics = { metrics: ["get.latency.p50"] };
 const network = { capacity: 2_000, noise: 0.02 };
@@ -26,10 +26,8 @@ describe("two studies", () => {
   });
 
   test("of other fields have nothing to compare", async () => {
-    const [one, other] = [
-      await simulatedStudy("study-kv.yaml", network),
-      await simulatedStudy("capacity-kv.yaml", network),
-    ];
+    const one = await simulatedStudy("study-kv.yaml", network);
+    const other = await simulatedStudy("capacity-kv.yaml", network);
     expect(() => compareStudies(one, other)).toThrow("no settings in common");
   });
 });

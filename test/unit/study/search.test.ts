@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { confidence, type SearchResult, search, type Trial, trialsOf } from "../../../analysis/study/search.ts";
+import { confidence, type SearchResult, search, type Trial, trialsOf } from "../../../analysis/study/limit-search.ts";
 import { searchRange } from "../../../schema/study/quantities.ts";
 import type { StudyRun } from "../../../schema/study/record.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";

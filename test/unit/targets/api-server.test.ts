@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { loadExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { apiServerPort } from "../../../targets/api-server.ts";
-import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
+import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 async function portOf(server: string) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-port-"));

@@ -10,7 +10,7 @@ import type { TargetSettings } from "../../../targets/module.ts";
 import { settingsProblems } from "../../../targets/options.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
-import { type Answer, fakeTool } from "../../support/fake-tool.ts";
+import { type Answer, fakeTool } from "../../support/stubs/fake-tool.ts";
 
 /** The contract with the AWS command line, on answers written from its documentation. */
 const answers = JSON.parse(await readFile("test/fixtures/aws/answers.json", "utf8")) as Record<string, Answer>;

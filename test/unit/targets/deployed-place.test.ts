@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { requireSameCluster } from "../../../targets/deployed-place.ts";
-import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
+import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 /** Updates that `pulumi up` itself refuses, without the command line. */
 const namespace = { name: "orrery-kv", uid: "1b6a" };

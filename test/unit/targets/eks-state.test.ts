@@ -8,8 +8,8 @@ import { placeOf, withoutProfile } from "../../../eks/place.ts";
 import { eksProgram } from "../../../eks/target.ts";
 import { render } from "../../../stacks/render.ts";
 import { isSameAccess, requireDeletable } from "../../../targets/deployed-place.ts";
-import { deployedState, fakeHome } from "../../support/fake-pulumi.ts";
-import { stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
+import { deployedState, fakeHome } from "../../support/stubs/fake-pulumi.ts";
+import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 const namespace = { name: "orrery-kv", uid: "1b6a" };
 const settings = { images: {}, options: { region: "eu-west-1" } };

@@ -14,7 +14,7 @@ import {
 } from "../../../cli/stages/check/fault-support.ts";
 import { chooseTarget } from "../../../cli/stages/prepare/target.ts";
 import { loadExperiment } from "../../../schema/load.ts";
-import { writeKubeconfig } from "../../support/stub-cluster.ts";
+import { writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 /** These tests use a stub API server. The trial runs on a real kernel in test/e2e/links.test.ts. */
 const image = { "fault-agent": "example.org/agent:1", shell: "example.org/shell:1" };

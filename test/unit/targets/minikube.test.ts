@@ -13,7 +13,7 @@ import { loadExperiment } from "../../../schema/load.ts";
 import type { TargetSettings } from "../../../targets/module.ts";
 import { settingsProblems } from "../../../targets/options.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
-import { type Answer, fakeTool, type Script } from "../../support/fake-tool.ts";
+import { type Answer, fakeTool, type Script } from "../../support/stubs/fake-tool.ts";
 
 /** The contract with minikube's command line. Does not prove that the fixtures are what minikube says; see their source. */
 const read = async (tool: string) =>

@@ -6,7 +6,7 @@ import { loadExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { nameCheck } from "../../../targets/preflight/name-check.ts";
-import { type StubCluster, stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
+import { type StubCluster, stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 /** The check of an example, with other values, on a cluster that has these objects of other experiments. */
 async function checked(file: string, changes: Readonly<Record<string, string>>, items: StubCluster["items"] = {}) {

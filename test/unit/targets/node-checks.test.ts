@@ -2,7 +2,7 @@ import type { V1Node } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
 import type { WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
-import { zoneLabel } from "../../../schema/places.ts";
+import { zoneLabel } from "../../../schema/placement/zones.ts";
 import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
 
 const node = (info: object = {}, spec: object = {}, zone?: string) =>
@@ -24,7 +24,10 @@ interface Case {
 /** Returns the names of the checks that fail for an experiment with one fault. */
 function failed(fault: object, { nodes = [node()], version = "v1.34.1", placement = {} }: Case): string[] {
   const written: object = {
-    ...{ schema: "orrery/v1", name: "x", network: { system: "kv" }, placement },
+    schema: "orrery/v1",
+    name: "x",
+    network: { system: "kv" },
+    placement,
     workload: { operations: { put: 1 }, arrival: { rate: "50/s" }, phases: { measure: "60s" } },
     faults: [{ at: "10s", target: { ordinals: [0] }, ...fault }],
   };

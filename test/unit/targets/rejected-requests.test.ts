@@ -81,7 +81,9 @@ describe("the command", () => {
       args: ["-e", plugin, tokenFile],
     };
     const kubeconfig = {
-      ...{ apiVersion: "v1", kind: "Config", "current-context": "it" },
+      apiVersion: "v1",
+      kind: "Config",
+      "current-context": "it",
       clusters: [{ name: "it", cluster: { server: url, "insecure-skip-tls-verify": true } }],
       users: [{ name: "me", user: { exec } }],
       contexts: [{ name: "it", context: { cluster: "it", user: "me" } }],

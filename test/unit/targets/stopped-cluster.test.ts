@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { linkOf } from "../../../local/cluster/addresses.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { isStoppedCluster } from "../../../targets/stopped-cluster.ts";
-import { writeKubeconfig } from "../../support/stub-cluster.ts";
+import { writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 const serverOf = (index: number) => `https://${linkOf(index).nodeAddress}:6443`;
 const networkOf = (index: number) => `${linkOf(index).hostAddress}/30`;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
-import { type StubCluster, stubCluster, writeKubeconfig } from "../../support/stub-cluster.ts";
+import { type StubCluster, stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 const ownFileSystem = "orrery.dev/own-file-system";
 const ours = "orrery.dev/volume-provisioner";
@@ -20,9 +20,7 @@ async function checked(items: NonNullable<StubCluster["items"]>) {
 const usualClass = (provisioner: string, annotations: object = {}) => ({
   storageclasses: [
     {
-      ...{
-        metadata: { name: "a", annotations: { "storageclass.kubernetes.io/is-default-class": "true", ...annotations } },
-      },
+      metadata: { name: "a", annotations: { "storageclass.kubernetes.io/is-default-class": "true", ...annotations } },
       provisioner,
     },
   ],

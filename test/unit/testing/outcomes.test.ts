@@ -2,14 +2,21 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { runSuite } from "../../support/suite-process.ts";
-import { busyMachine, emptyTally, readTally, type Tally, tallyText, withSkipFailures } from "../../support/tally.ts";
+import { runSuite } from "../../support/runner/suite-process.ts";
+import {
+  busyMachine,
+  emptyTally,
+  readTally,
+  type Tally,
+  tallyText,
+  withSkipFailures,
+} from "../../support/runner/tally.ts";
 
 /** Runs a test file as the runner does, in a vitest process with the project's reporter, and returns its tally. */
 async function tallyOf(source: string, interrupt = new AbortController().signal): Promise<Tally> {
   const root = await mkdtemp(join(tmpdir(), "orrery-outcomes-"));
   onTestFinished(() => rm(root, { recursive: true }));
-  const settings = { globals: true, pool: "threads", reporters: [resolve("test/support/count-reporter.ts")] };
+  const settings = { globals: true, pool: "threads", reporters: [resolve("test/support/runner/count-reporter.ts")] };
   await writeFile(join(root, "vitest.config.mjs"), `export default ${JSON.stringify({ test: settings })};`);
   await writeFile(join(root, "sample.test.mjs"), source);
   const tally = join(root, "tally");
@@ -20,7 +27,8 @@ async function tallyOf(source: string, interrupt = new AbortController().signal)
 test("a test passes only with the verdict that it expects, and only a run that the machine made invalid is repeated", async () => {
   const tally = await tallyOf(`
     import { expectVerdict, measure } from ${JSON.stringify(resolve("test/support/verdict.ts"))};
-    const [machine, other] = [{ text: "No CPU.", machine: true }, { text: "The fault was not applied." }];
+    const machine = { text: "No CPU.", machine: true };
+const other = { text: "The fault was not applied." };
     const summaries = {
       pass: { verdict: "pass", reasons: [], objectives: [] },
       fail: { verdict: "fail", reasons: [], objectives: [{ met: false }] },

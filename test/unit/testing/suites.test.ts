@@ -6,9 +6,9 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { systemNames } from "../../../schema/systems/index.ts";
 import { run } from "../../../toolchain/exec.ts";
 import { type SuiteName, suiteNames, suiteOf } from "../../suites.ts";
-import { changedFiles, suitesCovering, suitesFor } from "../../support/changed.ts";
 import { execute } from "../../support/cli.ts";
 import { releases } from "../../support/releases.ts";
+import { changedFiles, suitesCovering, suitesFor } from "../../support/runner/changed.ts";
 
 const files = (await run("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"])).split("\0");
 const sources = files.filter((file) => /^(?!test\/).+\/.+\.(ts|js|rs|go)$/.test(file));

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { compileWork, followCompiler } from "../../../toolchain/compile-work.ts";
+import { compileWork, followCompiler } from "../../../toolchain/install/compile-work.ts";
 import { temporaryFolder } from "./support.ts";
 
 test("small packages at the beginning do not promise an early end", () => {

@@ -4,10 +4,10 @@ import { readFile, stat, writeFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { download } from "../../../toolchain/download.ts";
+import { download } from "../../../toolchain/install/download.ts";
+import { publishedDigest } from "../../../toolchain/install/release.ts";
 import { NetworkError } from "../../../toolchain/network.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
-import { publishedDigest } from "../../../toolchain/release.ts";
 import { recordProgress, serve, temporaryFolder } from "./support.ts";
 
 const content = randomBytes(400_000);

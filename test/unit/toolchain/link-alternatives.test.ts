@@ -2,9 +2,9 @@ import { mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from "node:
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { hasApt } from "../../../toolchain/apt.ts";
 import { run } from "../../../toolchain/exec.ts";
-import { alternativesScript } from "../../../toolchain/packages.ts";
+import { hasApt } from "../../../toolchain/install/apt.ts";
+import { alternativesScript } from "../../../toolchain/install/packages.ts";
 
 describe.skipIf(!(await hasApt()))("the alternatives of unpacked packages", () => {
   let folder: string;

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { expect, test } from "vitest";
 import { besideProxy, localNodes } from "../../../toolchain/proxy.ts";
 import { execute } from "../../support/cli.ts";
-import { deadEndProxy } from "../../support/proxy.ts";
+import { deadEndProxy } from "../../support/stubs/proxy.ts";
 
 /** Connects to a gRPC server of its own, as Pulumi's language host and the engine do. */
 const connects = `

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { sideBySide } from "../../../toolchain/parallel.ts";
 import { lineProgress, runTask } from "../../../toolchain/progress.ts";
-import { sideBySide } from "../../../toolchain/side-by-side.ts";
 
 test("each piece of a plan waits for those that it needs, and all have ended when the plan has", async () => {
   const seen: string[] = [];

@@ -2,8 +2,8 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { exec, run } from "../../../toolchain/exec.ts";
-import { goEnvironment } from "../../../toolchain/go-build.ts";
-import { leaveOutGroups, placeStandIns } from "../../../toolchain/stand-ins.ts";
+import { goEnvironment } from "../../../toolchain/install/go-build.ts";
+import { leaveOutGroups, placeStandIns } from "../../../toolchain/install/go-substitutes.ts";
 import { temporaryFolder, temporaryHome } from "./support.ts";
 
 const hasGo = (await exec("sh", ["-c", "command -v go"])).code === 0;

@@ -3,8 +3,8 @@ import { delimiter, dirname, join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { EnvironmentError } from "../../../schema/errors.ts";
 import { exec } from "../../../toolchain/exec.ts";
+import { headersFor } from "../../../toolchain/install/release.ts";
 import { forgetReachability } from "../../../toolchain/network.ts";
-import { headersFor } from "../../../toolchain/release.ts";
 import { currentPlatform, type ToolSpec, type ToolTable } from "../../../toolchain/tool-spec.ts";
 import { locateTool, resolveTools } from "../../../toolchain/toolchain.ts";
 import { tools } from "../../../toolchain/versions.ts";
@@ -114,7 +114,8 @@ describe("the order of sources", () => {
     }
 
     test("a client of conda-forge fetches its build", async () => {
-      const [home, options] = [await temporaryHome(), await conda("the package")];
+      const home = await temporaryHome();
+      const options = await conda("the package");
       const first = await resolveFrom(home, ["widget"], options);
       expect(first.entries).toMatchObject([{ source: "conda-forge", version: "1.2.0" }]);
       expect((await exec(first.path("widget"), [])).stdout).toBe("widget 1.2.0\n");
@@ -124,7 +125,8 @@ describe("the order of sources", () => {
     });
 
     test("a package of conda-forge that is not the pinned one is refused and removed", async () => {
-      const [home, options] = [await temporaryHome(), await conda("another package")];
+      const home = await temporaryHome();
+      const options = await conda("another package");
       await expect(resolveFrom(home, ["widget"], options)).rejects.toThrow(/widget-1\.2\.0-h1_0\.conda .* expected /);
       expect(await locateTool(home, "widget", options)).toBeUndefined();
     });

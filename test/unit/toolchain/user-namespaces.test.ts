@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { buildImages } from "../../../images/build.ts";
 import { doctor } from "../../../toolchain/doctor.ts";
-import { fakeTool } from "../../support/fake-tool.ts";
+import { fakeTool } from "../../support/stubs/fake-tool.ts";
 import { temporaryFolder, temporaryHome } from "./support.ts";
 
 /** As Ubuntu 24.04 answers a program without an AppArmor profile. */

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from "vitest";
-import { wrapperFor } from "../../../toolchain/wrappers.ts";
+import { wrapperFor } from "../../../toolchain/install/wrappers.ts";
 
 const arch = Object.getOwnPropertyDescriptor(process, "arch") ?? {};
 afterEach(() => void Object.defineProperty(process, "arch", arch));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { uniformChoice, weightedChoice, zipfianChoice } from "../../../workloads/core/choice.ts";
+import { uniformChoice, weightedChoice, zipfianChoice } from "../../../workloads/core/key-distributions.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 
 describe("choices", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { FaultEvidence, RunSpec } from "../../../schema/run.ts";
+import type { FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
 import { type Cooldown, coolDown } from "../../../workloads/core/cooldown.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 

@@ -3,18 +3,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeEach, expect, test } from "vitest";
-import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema/run.ts";
-import type { HitByAgent } from "../../../workloads/conductor/faults/by-agent.ts";
+import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema/run/spec.ts";
+import type { HitByAgent } from "../../../workloads/conductor/faults/agent-faults.ts";
 import type { FaultContext } from "../../../workloads/conductor/faults/context.ts";
-import { carryOut } from "../../../workloads/conductor/faults/fault.ts";
+import { carryOut } from "../../../workloads/conductor/faults/execute-fault.ts";
 import { faultPrograms } from "../../../workloads/conductor/faults/programs.ts";
 import { Kubernetes } from "../../../workloads/conductor/kubernetes.ts";
 import type { Pod } from "../../../workloads/conductor/pod.ts";
 import { FakeKubernetes } from "./support/fake-kubernetes.ts";
 
 const endpoints: Endpoint[] = [0, 1, 2].map((ordinal) => ({
-  ...{ group: "replica", ordinal },
-  ...{ pod: `kv-${ordinal}`, url: `http://kv-${ordinal}:8080` },
+  group: "replica",
+  ordinal,
+  pod: `kv-${ordinal}`,
+  url: `http://kv-${ordinal}:8080`,
 }));
 const fault: PlannedMemberFault = { index: 0, kind: "kill", atMs: 0, target: { ordinals: [0] } };
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type Report, Reports, reportSchema } from "../../../checkers/delivery/reports.ts";
-import type { FaultEvidence } from "../../../schema/run.ts";
-import { endpointsOf } from "../../support/link-results.ts";
+import type { FaultEvidence } from "../../../schema/run/spec.ts";
+import { endpointsOf } from "../../support/results/link-results.ts";
 
 const endpoints = endpointsOf(3);
 const partition = { kind: "partition", actedAtMs: 1_000, forMs: 1_000, healedAtMs: 2_000, members: [], links: [] };

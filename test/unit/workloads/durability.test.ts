@@ -147,7 +147,8 @@ describe("properties", () => {
 const tenRounds = () => {
   let rounds = 0;
   return {
-    ...{ run: "run-2", random: seededRandom(7) },
+    run: "run-2",
+    random: seededRandom(7),
     timePassed: () => rounds / 10,
     pause: async () => {
       rounds += 1;
@@ -183,7 +184,11 @@ describe("reading back", () => {
       tenRounds(),
     );
     expect(result).toEqual({
-      ...{ acknowledged: 3, acknowledgedDeletes: 0, keysChecked: 2, keysUnread: 0, lost: 1 },
+      acknowledged: 3,
+      acknowledgedDeletes: 0,
+      keysChecked: 2,
+      keysUnread: 0,
+      lost: 1,
       sample: { writes: 1, deletes: 0 },
       examples: [{ key: "a", expected: ["2"], found: "1", members: [], lost: true }],
     });

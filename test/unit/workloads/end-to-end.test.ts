@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { fileListSchema } from "../../../schema/run.ts";
+import { fileListSchema } from "../../../schema/run/spec.ts";
 import { Stage, until } from "./support/processes.ts";
 
 // Driver and conductor are the real programs in processes of their own; the network and the API server are stand-ins.

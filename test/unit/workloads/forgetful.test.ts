@@ -60,9 +60,14 @@ function drawn(seed: number): { readonly settings: StoreRun; readonly hasFault: 
     kind,
     hasFault,
     settings: {
-      ...{ seed, operations, keys: one(1, 2, 8, 50, 400, 5_000), workers: one(1, 2, 3), measureMs: 4_000 },
+      seed,
+      operations,
+      keys: one(1, 2, 8, 50, 400, 5_000),
+      workers: one(1, 2, 3),
+      measureMs: 4_000,
       arrival: one({ ratePerSecond: 40 }, { ratePerSecond: 120 }, { ratePerSecond: 300 }, { users: 6 }),
-      ...{ killAtMs: hasFault ? 1_500 : null, mayBeStale: random.next() < 0.3 },
+      killAtMs: hasFault ? 1_500 : null,
+      mayBeStale: random.next() < 0.3,
     },
   };
 }
@@ -93,7 +98,11 @@ test("a store that forgets a tenth of its acknowledged writes never passes, and 
 }, 300_000);
 
 const small: StoreRun = {
-  ...{ seed: 3, keys: 8, workers: 1, operations: { put: 1, get: 1 }, measureMs: 5_000 },
+  seed: 3,
+  keys: 8,
+  workers: 1,
+  operations: { put: 1, get: 1 },
+  measureMs: 5_000,
   arrival: { ratePerSecond: 100 },
 };
 

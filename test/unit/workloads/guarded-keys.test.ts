@@ -2,24 +2,30 @@ import { expect, test } from "vitest";
 import { GuardedKeys } from "../../../checkers/durability/guarded-keys.ts";
 import { SampledKeys } from "../../../checkers/durability/sampled-keys.ts";
 import { WriteLog } from "../../../checkers/durability/write-log.ts";
-import type { RunSpec } from "../../../schema/run.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 
 const specOf = (faults: object[], valueSize = 64) =>
   ({
-    ...{ workers: 1, faults, phases: { warmupMs: 1_000 }, parameters: { valueSize } },
+    workers: 1,
+    faults,
+    phases: { warmupMs: 1_000 },
+    parameters: { valueSize },
     arrival: { kind: "open", ratePerSecond: 100 },
   }) as unknown as RunSpec;
 const crash = { kind: "power", atMs: 4_000 };
 
 /** Writes to one key, or to a sampled one, every 10 ms for 20 s. The store loses the last write before `crashMs`. */
 function isLossSeen(spec: RunSpec, crashMs: number, seed: number): boolean {
-  const [sampled, guarded] = [new SampledKeys(spec, (place) => `sampled-${place}`), new GuardedKeys(spec)];
-  const [log, store] = [new WriteLog(), new Map<string, string>()];
+  const sampled = new SampledKeys(spec, (place) => `sampled-${place}`);
+  const guarded = new GuardedKeys(spec);
+  const log = new WriteLog();
+  const store = new Map<string, string>();
   for (let elapsedMs = 0; elapsedMs < 20_000; elapsedMs += 10) {
     const context = { sequence: elapsedMs, elapsedMs, random: seededRandom(seed, elapsedMs) };
     const { key, ...traits } = guarded.forWrite(sampled.forWrite("key", context), context);
-    const [value, startUs] = [String(elapsedMs), elapsedMs * 1000];
+    const value = String(elapsedMs);
+    const startUs = elapsedMs * 1000;
     log.add(key, { value, startUs, acknowledgedUs: startUs + 1, settledUs: startUs + 1 }, traits);
     if (elapsedMs !== crashMs - 10) store.set(key, value);
   }

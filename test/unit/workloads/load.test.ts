@@ -2,12 +2,12 @@ import { queryObjects } from "node:v8";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeHistogram, percentilesMs } from "../../../analysis/metrics/histogram.ts";
-import type { RunSpec } from "../../../schema/run.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import { intendedTimes, usersOf } from "../../../workloads/core/arrival.ts";
 import type { OperationContext, Outcome } from "../../../workloads/core/connector.ts";
-import { EventLog } from "../../../workloads/core/events.ts";
+import { EventLog } from "../../../workloads/core/event-log.ts";
 import { type Completed, Load, type LoadPlan, maxInFlightOf } from "../../../workloads/core/load.ts";
-import { Recorder } from "../../../workloads/core/recorder.ts";
+import { Recorder } from "../../../workloads/core/operation-stats.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 
 const open = (ratePerSecond: number, process: "uniform" | "poisson" = "uniform") =>
@@ -162,7 +162,11 @@ describe("load", () => {
     const reported = async (changes: Partial<Spec>) => {
       const clock = new VirtualClock(1000e6);
       const spec: Spec = {
-        ...{ seed: 7, workers: 1, operations: { ping: 1 }, arrival: open(100), timeoutMs: 30_000 },
+        seed: 7,
+        workers: 1,
+        operations: { ping: 1 },
+        arrival: open(100),
+        timeoutMs: 30_000,
         ...changes,
       };
       const events = new EventLog(0);
@@ -246,7 +250,9 @@ describe("load", () => {
     ["a Poisson one", open(20, "poisson")],
     ["a closed load", { kind: "closed", users: 4, thinkTimeMs: 150 }],
   ])("%s starts with its run and ends with it, within a tenth of its time", async (_, arrival) => {
-    const [startUs, runUs, answerUs] = [1000e6, 60e6, 100_000];
+    const startUs = 1000e6;
+    const runUs = 60e6;
+    const answerUs = 100_000;
     const clock = new VirtualClock(startUs);
     const sent: number[] = [];
     const ended: number[] = [];
@@ -314,7 +320,10 @@ test("what an answer asks for is sent after it, all at once, before the user's n
   const startUs = clock.nowUs();
   const sent: string[] = [];
   const spec = {
-    ...{ seed: 1, workers: 1, operations: { publish: 1, find: 1 }, timeoutMs: 1000 },
+    seed: 1,
+    workers: 1,
+    operations: { publish: 1, find: 1 },
+    timeoutMs: 1000,
     arrival: { kind: "closed", users: 1, thinkTimeMs: 0 },
   } as const;
   const next = { afterMs: 100, operation: "find", subjects: ["a", "b"] };

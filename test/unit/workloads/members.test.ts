@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { membersSchema, type Resizable } from "../../../schema/members.ts";
-import { Members, type MembersDependencies } from "../../../workloads/conductor/members.ts";
+import { membersSchema, type Resizable } from "../../../schema/actions/membership-api.ts";
+import { Members, type MembersDependencies } from "../../../workloads/conductor/membership.ts";
 import type { Runs } from "../../../workloads/conductor/runs.ts";
 import { createServer } from "../../../workloads/conductor/server.ts";
 import type { Group } from "../../../workloads/core/connector.ts";
@@ -77,7 +77,11 @@ afterEach(() => {
 
 const serve = (members: Members | undefined) =>
   createServer({
-    ...{ runs: {} as Runs, members, runKey: "", now: Date.now, joinPollMs: 0 },
+    runs: {} as Runs,
+    members,
+    runKey: "",
+    now: Date.now,
+    joinPollMs: 0,
     kubernetes: { kubelets: async () => [] },
   });
 

@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import type { LookupFunction } from "node:net";
 import { expect, test } from "vitest";
-import { sharedLookup } from "../../../workloads/core/names.ts";
+import { sharedLookup } from "../../../workloads/core/dns-cache.ts";
 
 const ask = (look: LookupFunction, name: string) =>
   new Promise((resolve) => look(name, { all: true }, (error, found) => resolve(error?.message ?? found)));

@@ -6,13 +6,13 @@ import { asyncBufferFromFile, parquetMetadataAsync, parquetReadObjects } from "h
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { decodeHistogram, mergeHistograms, percentilesMs } from "../../../analysis/metrics/histogram.ts";
 import { readEvents } from "../../../analysis/results/events.ts";
-import { eventColumns } from "../../../schema/results.ts";
+import { eventColumns } from "../../../schema/results/run-files.ts";
 import type { Outcome } from "../../../workloads/core/connector.ts";
-import { EventLog } from "../../../workloads/core/events.ts";
+import { EventLog } from "../../../workloads/core/event-log.ts";
 import { cpuBetween, readCpu } from "../../../workloads/core/health.ts";
 import { emptyHistogram, encodeHistogram, longestUs, recordUs } from "../../../workloads/core/histogram.ts";
 import type { Completed } from "../../../workloads/core/load.ts";
-import { Recorder } from "../../../workloads/core/recorder.ts";
+import { Recorder } from "../../../workloads/core/operation-stats.ts";
 
 let folder: string;
 

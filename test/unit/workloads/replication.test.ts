@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { describe, expect, test } from "vitest";
 import { ReplicationWatch } from "../../../checkers/replication/watch.ts";
-import type { ReplicationResult } from "../../../schema/results.ts";
+import type { ReplicationResult } from "../../../schema/results/run-files.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 import { temporaryFolder } from "../toolchain/support.ts";
 import { acknowledged, observeOf, StubPeer } from "./support/stub-peers.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { sampledKeysOf } from "../../../checkers/durability/sample-size.ts";
 import { type ChosenKey, SampledKeys } from "../../../checkers/durability/sampled-keys.ts";
+import { sampledKeysOf } from "../../../schema/workload/key-sample.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { isOfEarlierRun, valueMaker } from "../../../workloads/core/values.ts";
 

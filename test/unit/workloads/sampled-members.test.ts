@@ -4,7 +4,7 @@ import { checkDurability } from "../../../checkers/durability/read-back.ts";
 import { writesText } from "../../../checkers/durability/text.ts";
 import { durabilityOf } from "../../../checkers/durability/totals.ts";
 import { WriteLog } from "../../../checkers/durability/write-log.ts";
-import type { WorkerResult } from "../../../schema/results.ts";
+import type { WorkerResult } from "../../../schema/results/run-files.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 
 /** Reads keys back from 1,000 members, in two rounds at most. */
@@ -12,7 +12,8 @@ async function readBack(has: (key: string, member: number) => boolean, keys = 20
   const log = new WriteLog();
   for (let key = 0; key < keys; key += 1)
     log.add(`k${key}`, { value: "v", startUs: 0, acknowledgedUs: 1, settledUs: 1 });
-  let [reads, timePassed] = [0, 0];
+  let reads = 0;
+  let timePassed = 0;
   const read = async (key: string, member: number | null) => {
     reads += 1;
     return has(key, member ?? 0) ? "v" : null;

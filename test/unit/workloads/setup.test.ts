@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { setupSecrets } from "../../../schema/setup.ts";
+import { setupSecrets } from "../../../schema/network/setup.ts";
 import { extractOnce, pack, unpack } from "../../../workloads/setup/archive.ts";
 import { waitForNames } from "../../../workloads/setup/names.ts";
 import { store } from "../../../workloads/setup/store.ts";
@@ -167,7 +167,9 @@ describe("the start of a member", () => {
     const answers = [0, 1, 2, 1, 0, 1];
     const asked: string[] = [];
     await waitForNames({ "member.ns": 2 }, async (name) => answers[asked.push(name) - 1] ?? 1);
-    const [service, first, second] = ["member.ns", "member-0.member.ns", "member-1.member.ns"];
+    const service = "member.ns";
+    const first = "member-0.member.ns";
+    const second = "member-1.member.ns";
     expect(asked).toEqual([service, service, service, first, second, second]);
   });
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { RunSpec } from "../../../schema/run.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { Connector, Outcome } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { connect } from "../../../workloads/kv/connector.ts";
@@ -52,7 +52,9 @@ test("a silent member costs the first requests that go to it, and none when its 
   await getMany(30);
   silent.behaviour = "hang";
   expect(failed(await getMany(30))).toEqual([]);
-  const [before, connections, fromMs] = [silent.requests.length, silent.connections, performance.now()];
+  const before = silent.requests.length;
+  const connections = silent.connections;
+  const fromMs = performance.now();
   for (let round = 0; round < 20; round += 1) {
     expect(failed(await getMany(10))).toEqual([]);
     await sleep(150); // three seconds in all

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { RunSpec } from "../../../schema/run.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import { OtlpReceiver } from "./support/otlp-receiver.ts";
 import { Stage } from "./support/processes.ts";
 

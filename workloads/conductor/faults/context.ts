@@ -1,8 +1,8 @@
-import type { FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema/run.ts";
+import type { FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema/run/spec.ts";
 import type { ConnectorModule } from "../../core/connector.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import type { Pod } from "../pod.ts";
-import type { HitByAgent } from "./by-agent.ts";
+import type { HitByAgent } from "./agent-faults.ts";
 import type { Locate } from "./locate.ts";
 import type { AskRole, RoleWatch } from "./role-watch.ts";
 

@@ -1,4 +1,4 @@
-import type { PlannedMemberFault } from "../../../schema/run.ts";
+import type { PlannedMemberFault } from "../../../schema/run/spec.ts";
 import type { FaultProgram } from "./context.ts";
 import { kill, killBy } from "./kill.ts";
 import { crashAfter, wordsOf } from "./processes.ts";

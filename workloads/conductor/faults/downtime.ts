@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import { holdName, podShell } from "../../../schema/run.ts";
+import { holdName, podShell } from "../../../schema/run/spec.ts";
 import { type Evidence, type FaultContext, type FaultProgram, type Means, observe } from "./context.ts";
 import { wordsOf } from "./processes.ts";
 

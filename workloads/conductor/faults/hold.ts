@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Pod } from "../pod.ts";
-import type { AgentFault, AgentHit } from "./by-agent.ts";
+import type { AgentFault, AgentHit } from "./agent-faults.ts";
 import { type Evidence, endByCrash, type FaultContext, leaderNotes, observe } from "./context.ts";
 import type { RoleWatch } from "./role-watch.ts";
 

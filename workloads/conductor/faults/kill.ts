@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
-import { faultTraits } from "../../../schema/faults.ts";
+import { faultTraits } from "../../../schema/faults/faults.ts";
 import type { Pod } from "../pod.ts";
 import { type Evidence, type FaultContext, type FaultProgram, noteLeader, observe } from "./context.ts";
 import { crash, wordsOf } from "./processes.ts";

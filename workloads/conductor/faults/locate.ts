@@ -1,6 +1,6 @@
-import type { PodRecord } from "../../../schema/member-pods.ts";
-import { mapPlaces, membersIn, type Place, placesIn } from "../../../schema/places.ts";
-import type { Endpoint, FaultEvidence } from "../../../schema/run.ts";
+import type { PodRecord } from "../../../schema/network/member-pods.ts";
+import { mapPlaces, membersIn, type Place, placesIn } from "../../../schema/placement/zones.ts";
+import type { Endpoint, FaultEvidence } from "../../../schema/run/spec.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 
 type Selection = Pick<FaultEvidence, "target" | "choice">;

@@ -2,8 +2,8 @@
  * Scripts that stop, resume and kill all processes of a pod, for the shell that every member's pod has. Its containers
  * share their processes, so the first one, which the kernel protects from signals, is none of the network's.
  */
-import { type PodCommand, podShell } from "../../../schema/run.ts";
-import type { CommandEnd } from "../command-end.ts";
+import { type PodCommand, podShell } from "../../../schema/run/spec.ts";
+import type { CommandEnd } from "../exec-result.ts";
 
 /**
  * Stops every process but the first and this script: those of members are the arguments from then on, `shell` is the

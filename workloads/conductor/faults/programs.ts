@@ -1,4 +1,4 @@
-import type { MemberFaultKind } from "../../../schema/faults.ts";
+import type { MemberFaultKind } from "../../../schema/faults/faults.ts";
 import { clock } from "./clock.ts";
 import type { FaultProgram } from "./context.ts";
 import { corrupt } from "./corrupt.ts";
@@ -16,6 +16,15 @@ import { wipe } from "./wipe.ts";
 type Programs = Readonly<Record<MemberFaultKind, FaultProgram>>;
 /** The program that injects and verifies each kind of member fault. */
 export const faultPrograms: Programs = {
-  ...{ kill: withDowntime(kill), wipe: withDowntime(wipe), power: withDowntime(power), corrupt: withDowntime(corrupt) },
-  ...{ pause, slow, rewire, clock, disk, memory, start },
+  kill: withDowntime(kill),
+  wipe: withDowntime(wipe),
+  power: withDowntime(power),
+  corrupt: withDowntime(corrupt),
+  pause,
+  slow,
+  rewire,
+  clock,
+  disk,
+  memory,
+  start,
 };

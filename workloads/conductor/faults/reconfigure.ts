@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { MembersState } from "../../../schema/actions/membership-api.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import type { MembersState } from "../../../schema/members.ts";
-import type { FaultEvidence, PlannedChange } from "../../../schema/run.ts";
-import type { Members } from "../members.ts";
-import { Refused } from "../refused.ts";
+import type { FaultEvidence, PlannedChange } from "../../../schema/run/spec.ts";
+import type { Members } from "../membership.ts";
+import { Refused } from "../request-error.ts";
 import { type Evidence, type FaultContext, type FaultTimes, leaderNotes, observe } from "./context.ts";
-import { withEvidence } from "./fault.ts";
+import { withEvidence } from "./execute-fault.ts";
 
 const pollMs = 200;
 
@@ -79,8 +79,13 @@ async function note(
     evidence.members = context.spec.endpoints
       .filter(({ ordinal }) => ordinal < replicas !== members.includes(ordinal))
       .map(({ pod, ordinal }) => ({
-        ...{ pod, ordinal, uid: "", role: ordinal < replicas ? "new member" : "member that leaves" },
-        ...{ goneAtMs: nowMs, replacementUid: null, readyAtMs: null },
+        pod,
+        ordinal,
+        uid: "",
+        role: ordinal < replicas ? "new member" : "member that leaves",
+        goneAtMs: nowMs,
+        replacementUid: null,
+        readyAtMs: null,
       }));
   }
   if (change !== null && change.waitsFor !== null) observe(evidence, context, `the change waits: ${change.waitsFor}`);

@@ -1,15 +1,15 @@
+import { singleRequestSchema } from "../../../schema/actions/request-action.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import { singleRequestSchema } from "../../../schema/request-action.ts";
-import type { Endpoint, FaultEvidence, PlannedRequest, RunSpec } from "../../../schema/run.ts";
+import type { Endpoint, FaultEvidence, PlannedRequest, RunSpec } from "../../../schema/run/spec.ts";
 import { compileExcerpt } from "../../core/failures.ts";
-import { compileAskOnce } from "../../custom/ask.ts";
-import { compileMeaning, statusText, variablesOf } from "../../custom/meaning.ts";
 import { clientSchema } from "../../custom/parameters.ts";
+import { compileMeaning, statusText, variablesOf } from "../../custom/parse-response.ts";
 import { secretHeaderValues } from "../../custom/requests.ts";
 import { rpcErrorIn } from "../../custom/rpc-errors.ts";
+import { compileAskOnce } from "../../custom/single-request.ts";
 import type { FaultContext, FaultTimes } from "./context.ts";
-import { withEvidence } from "./fault.ts";
-import { findVictims } from "./victims.ts";
+import { withEvidence } from "./execute-fault.ts";
+import { findVictims } from "./select-targets.ts";
 
 const mostAnswerLength = 400;
 

@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Endpoint, RunSpec } from "../../../schema/run.ts";
+import type { Endpoint, RunSpec } from "../../../schema/run/spec.ts";
 import type { ConnectorModule, Member } from "../../core/connector.ts";
 import type { LinkControl } from "../network/control.ts";
 

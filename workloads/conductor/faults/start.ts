@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { FaultEvidence, PlannedMemberFault } from "../../../schema/run.ts";
+import type { FaultEvidence, PlannedMemberFault } from "../../../schema/run/spec.ts";
 import { type Evidence, type FaultContext, type FaultProgram, type Means, observe } from "./context.ts";
 import { expiryMs, release, setHolds } from "./downtime.ts";
 import { kill } from "./kill.ts";
@@ -43,8 +43,14 @@ async function holdBack(context: Means & Pick<FaultContext, "save">, evidence: E
     const pod = await kubernetes.pod(namespace, name);
     if (pod?.hold === undefined) throw new Error(`there is no pod ${name} with an init container to keep it down`);
     const member: Evidence["members"][number] = {
-      ...{ pod: name, ordinal, role: "member", uid: pod.uid, down: { fromMs: null, untilMs: null } },
-      ...{ goneAtMs: null, replacementUid: null, readyAtMs: null },
+      pod: name,
+      ordinal,
+      role: "member",
+      uid: pod.uid,
+      down: { fromMs: null, untilMs: null },
+      goneAtMs: null,
+      replacementUid: null,
+      readyAtMs: null,
     };
     evidence.members.push(member);
     await context.save(evidence);

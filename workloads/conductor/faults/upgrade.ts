@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
-import { upgradedLabels } from "../../../schema/member-pods.ts";
-import type { FaultEvidence, PlannedUpgrade } from "../../../schema/run.ts";
+import { upgradedLabels } from "../../../schema/network/member-pods.ts";
+import type { FaultEvidence, PlannedUpgrade } from "../../../schema/run/spec.ts";
+import type { Outgrown } from "../incompatible-versions.ts";
 import type { Kubernetes } from "../kubernetes.ts";
-import type { Outgrown } from "../outgrown.ts";
 import type { Pod } from "../pod.ts";
 import { type Evidence, type FaultContext, type FaultTimes, leaderNotes, observe } from "./context.ts";
-import { withEvidence } from "./fault.ts";
+import { withEvidence } from "./execute-fault.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 200;
@@ -110,7 +110,8 @@ class Rollout {
       if (missing.length > 0) return `${missing.join(" and ")} had to be ready before`;
       const { metadata, status } = await kubernetes.statefulSet(namespace, set);
       if (status.observedGeneration < metadata.generation) return `Kubernetes had not seen the change of ${set}`;
-      const [before, revision] = [await kubernetes.pod(namespace, name), status.updateRevision];
+      const before = await kubernetes.pod(namespace, name);
+      const revision = status.updateRevision;
       const isComingBack = known === undefined && before?.revision === revision && !before?.ready;
       return isComingBack ? `${name} has it already and had to be ready` : { before, revision };
     };

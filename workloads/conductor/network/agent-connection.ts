@@ -1,7 +1,7 @@
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { z } from "zod";
-import type { LinkShape } from "../../../schema/links.ts";
+import type { LinkShape } from "../../../schema/links/links.ts";
 
 /** State that an agent is to bring about on its node; see nodes/fault-agent/README.md for all of the protocol. */
 export interface WantedPod {

@@ -1,5 +1,5 @@
 import { messageOf } from "../../../schema/errors.ts";
-import type { NetworkEvidence } from "../../../schema/links.ts";
+import type { NetworkEvidence } from "../../../schema/links/links.ts";
 import type { AgentConnection, AgentReport, WantedPod } from "./agent-connection.ts";
 import type { AgentDirectory } from "./agent-directory.ts";
 

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { linkAgentToken } from "../../../schema/derived-keys.ts";
 import { messageOf, nameSome } from "../../../schema/errors.ts";
-import { kindNeeds } from "../../../schema/faults.ts";
-import type { RunSpec } from "../../../schema/run.ts";
+import { kindNeeds } from "../../../schema/faults/faults.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { RunDependencies } from "../scheduled-faults.ts";
 import { AgentDirectory } from "./agent-directory.ts";
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
-import type { Link, LinkShape } from "../../../schema/links.ts";
-import type { RunSpec } from "../../../schema/run.ts";
+import type { Link, LinkShape } from "../../../schema/links/links.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import type { Labels, NetworkChaosState } from "../kubernetes-objects.ts";
 

@@ -1,6 +1,6 @@
-import { LinkSet } from "../../../schema/link-set.ts";
-import type { LinkChoice, LinkEnd } from "../../../schema/links.ts";
-import { isPlace, placeText } from "../../../schema/places.ts";
+import { LinkSet } from "../../../schema/links/link-set.ts";
+import type { LinkChoice, LinkEnd } from "../../../schema/links/links.ts";
+import { isPlace, placeText } from "../../../schema/placement/zones.ts";
 import { type Random, shuffled } from "../../core/random.ts";
 
 /** A member as the choice of links sees it. */

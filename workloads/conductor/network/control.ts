@@ -2,19 +2,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import type { LinkSet } from "../../../schema/link-set.ts";
-import type { LinkShape, NetworkEvidence } from "../../../schema/links.ts";
-import type { RunSpec } from "../../../schema/run.ts";
+import type { LinkSet } from "../../../schema/links/link-set.ts";
+import type { LinkShape, NetworkEvidence } from "../../../schema/links/links.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
-import { OneAfterTheOther } from "../one-after-the-other.ts";
+import { OneAfterTheOther } from "../serial-queue.ts";
 import type { WantedPod } from "./agent-connection.ts";
 import { AgentDirectory } from "./agent-directory.ts";
 import { Agents } from "./agents.ts";
 import type { ChaosMesh } from "./chaos-mesh.ts";
+import { WantedLinks } from "./desired-links.ts";
 import { Failures, patienceMs } from "./failures.ts";
 import { Period, probeRate } from "./period.ts";
 import { ProbeSample } from "./probe-sample.ts";
-import { WantedLinks } from "./wanted-links.ts";
 
 const tickMs = 500;
 /** Ticks after which agents are told again what they know: a pod's network may have been made anew. */

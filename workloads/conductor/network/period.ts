@@ -1,4 +1,4 @@
-import { isPlain, type NetworkEvidence } from "../../../schema/links.ts";
+import { isPlain, type NetworkEvidence } from "../../../schema/links/links.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
 import type { AgentReport } from "./agent-connection.ts";
 import type { ShapedLink } from "./probe-sample.ts";

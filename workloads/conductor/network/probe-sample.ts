@@ -1,7 +1,7 @@
-import type { Link, LinkShape } from "../../../schema/links.ts";
-import { isPlain } from "../../../schema/links.ts";
+import type { Link, LinkShape } from "../../../schema/links/links.ts";
+import { isPlain } from "../../../schema/links/links.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
-import type { WantedLinks } from "./wanted-links.ts";
+import type { WantedLinks } from "./desired-links.ts";
 
 /** The number of links that are measured at a time: all links of ten members, or one between each two regions of any profile. */
 const mostProbed = 100;
@@ -65,7 +65,8 @@ const distinct = (links: readonly Link[]): Link[] => [
 
 /** Visits all links in rounds in which each pod is the receiver once, and returns the first that match. */
 function firstLinks(pods: readonly string[], count: number, matches: (link: Link) => boolean): Link[] {
-  const [found, others] = [[] as Link[], pods.length - 1];
+  const found = [] as Link[];
+  const others = pods.length - 1;
   for (let round = 0; round < others; round += 1) {
     for (const [index, to] of pods.entries()) {
       if (found.length >= count) return found;

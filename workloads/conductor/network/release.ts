@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { combined } from "../../../schema/links.ts";
-import type { RunSpec } from "../../../schema/run.ts";
+import { combined } from "../../../schema/links/links.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 
 /** How long the restored links are probed after the last fault on links, once the delayed packets have arrived. */
 const restoredLinksMs = 10_000;

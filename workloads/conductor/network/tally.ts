@@ -1,4 +1,4 @@
-import type { Link, LinkShape, MeasuredLink } from "../../../schema/links.ts";
+import type { Link, LinkShape, MeasuredLink } from "../../../schema/links/links.ts";
 
 /** Delays of this many probes of a link and period are kept; later ones take the place of the oldest. */
 const keptDelays = 4_096;

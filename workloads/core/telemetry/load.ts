@@ -1,4 +1,4 @@
-import type { RunSpec } from "../../../schema/run.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { Connector } from "../connector.ts";
 import type { TelemetryTask } from "./task.ts";
 import type { Telemetry } from "./telemetry.ts";

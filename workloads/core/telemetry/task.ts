@@ -1,4 +1,4 @@
-import type { RunSpec } from "../../../schema/run.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { Connector } from "../connector.ts";
 
 /** The sender, and the start of its measure phase. */

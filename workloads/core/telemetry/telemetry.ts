@@ -7,7 +7,7 @@ import { BatchSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { ATTR_SERVICE_NAME } from "@opentelemetry/semantic-conventions";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import type { WorkerResult } from "../../../schema/results.ts";
+import type { WorkerResult } from "../../../schema/results/run-files.ts";
 import type { BeginSpan, LoadObserver } from "../load.ts";
 import { all } from "../observers.ts";
 import { GooseView } from "./goose.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { renderReport } from "../../../../analysis/report/page.ts";
+import { renderReport } from "../../../../analysis/report/html/run-page.ts";
 import { renderSummary } from "../../../../analysis/report/terminal.ts";
 import { checkHistories } from "../../../../checkers/linearizability/histories.ts";
-import type { SimulatedOperation } from "../../../support/operation-results.ts";
-import { type RunOptions, withoutAccesses } from "../../../support/results.ts";
+import type { SimulatedOperation } from "../../../support/results/operation-results.ts";
+import { type RunOptions, withoutAccesses } from "../../../support/results/results.ts";
 import { analysed, failedChecks, statesOf } from "../run.ts";
 
 type Access = NonNullable<SimulatedOperation["access"]>;

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Access, initialValue, isLinearizable } from "../../../../checkers/linearizability/search.ts";
 import { shortestProof } from "../../../../checkers/linearizability/shortest.ts";
-import { type Served, simulateRegister } from "../../../support/register.ts";
+import { type Served, simulateRegister } from "../../../support/results/register.ts";
 
 const plenty = () => ({ steps: 1e8 });
 

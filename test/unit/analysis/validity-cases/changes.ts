@@ -1,8 +1,8 @@
-import type { WorkerResult } from "../../../../schema/results.ts";
-import type { RunSpec } from "../../../../schema/run.ts";
-import type { SimulatedOperation } from "../../../support/operation-results.ts";
-import type { SimulatedReplication } from "../../../support/replication-results.ts";
-import type { RunOptions } from "../../../support/results.ts";
+import type { WorkerResult } from "../../../../schema/results/run-files.ts";
+import type { RunSpec } from "../../../../schema/run/spec.ts";
+import type { SimulatedOperation } from "../../../support/results/operation-results.ts";
+import type { SimulatedReplication } from "../../../support/results/replication-results.ts";
+import type { RunOptions } from "../../../support/results/results.ts";
 
 /** Changes to a good run that several families of checks are tested with. */
 

@@ -1,5 +1,5 @@
-import type { WorkerResult } from "../../../../schema/results.ts";
-import type { SimulatedOperation } from "../../../support/operation-results.ts";
+import type { WorkerResult } from "../../../../schema/results/run-files.ts";
+import type { SimulatedOperation } from "../../../support/results/operation-results.ts";
 import { type Cases, firstWorker, judged, late } from "./changes.ts";
 
 const clock =

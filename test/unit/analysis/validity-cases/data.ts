@@ -1,4 +1,4 @@
-import type { RunOptions } from "../../../support/results.ts";
+import type { RunOptions } from "../../../support/results/results.ts";
 import { asSystem } from "../run.ts";
 import {
   type Cases,

@@ -1,6 +1,6 @@
 import { thresholds } from "../../../../analysis/checks/thresholds.ts";
-import type { Measurement } from "../../../../schema/results.ts";
-import type { RunOptions } from "../../../support/results.ts";
+import type { Measurement } from "../../../../schema/results/run-files.ts";
+import type { RunOptions } from "../../../support/results/results.ts";
 import { asSystem } from "../run.ts";
 import {
   type Cases,

@@ -1,5 +1,5 @@
-import type { WorkerResult } from "../../../../schema/results.ts";
-import type { RunOptions } from "../../../support/results.ts";
+import type { WorkerResult } from "../../../../schema/results/run-files.ts";
+import type { RunOptions } from "../../../support/results/results.ts";
 import { type Cases, changed, health, judged, judgedWrites } from "./changes.ts";
 
 const idleWith = (p99: number) => ({

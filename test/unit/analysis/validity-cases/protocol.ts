@@ -1,11 +1,11 @@
 import { thresholds } from "../../../../analysis/checks/thresholds.ts";
-import { plainLink } from "../../../../schema/links.ts";
-import type { PodRecord, WatchedPods } from "../../../../schema/member-pods.ts";
-import type { ConductorResult } from "../../../../schema/results.ts";
-import type { FaultEvidence } from "../../../../schema/run.ts";
-import { podRecord } from "../../../support/conductor-results.ts";
-import { startAtMs } from "../../../support/operation-results.ts";
-import type { RunOptions } from "../../../support/results.ts";
+import { plainLink } from "../../../../schema/links/links.ts";
+import type { PodRecord, WatchedPods } from "../../../../schema/network/member-pods.ts";
+import type { ConductorResult } from "../../../../schema/results/run-files.ts";
+import type { FaultEvidence } from "../../../../schema/run/spec.ts";
+import { podRecord } from "../../../support/results/conductor-results.ts";
+import { startAtMs } from "../../../support/results/operation-results.ts";
+import type { RunOptions } from "../../../support/results/results.ts";
 import type { Cases } from "./changes.ts";
 
 const conductorWorker =

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
+import { sampleOf } from "../../../../schema/advice/field-advice.ts";
+import { type PlacedProblem, parseOptions, problemsOf } from "../../../../schema/advice/zod-issues.ts";
 import { experimentSchemas } from "../../../../schema/experiment.ts";
-import { sampleOf } from "../../../../schema/field-advice.ts";
 import { isNode, type JsonSchema, writtenJsonSchema } from "../../../../schema/json-schema.ts";
 import { systemNames } from "../../../../schema/systems/index.ts";
-import { type PlacedProblem, parseOptions, problemsOf } from "../../../../schema/zod-issues.ts";
 import { change, follow, type Written } from "./follow.ts";
 import { experiments } from "./mistakes.ts";
 

@@ -1,5 +1,5 @@
+import { segmentsOf } from "../../../../schema/advice/zod-issues.ts";
 import type { Problem } from "../../../../schema/errors.ts";
-import { segmentsOf } from "../../../../schema/zod-issues.ts";
 
 export type Written = Record<string, unknown>;
 

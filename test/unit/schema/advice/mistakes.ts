@@ -60,7 +60,8 @@ const chain = (changes: object) => ({
   "network.chain": {
     head: { get: "/head", height: "body" },
     block: { get: "/block/{height}", hash: "json.hash", transactions: "json.transactions" },
-    ...{ final: "head", ...changes },
+    final: "head",
+    ...changes,
   },
 });
 const twins = (section: object) => ({ ...chain({}), "network.setup": { command: ["keys"] }, "network.twins": section });
@@ -128,7 +129,7 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { ...chain({}), objectives: [{ metric: "forked_heights", max: 3 }] }],
   ["custom", { ...chain({}), objectives: [{ metric: "lost_transactions", max: 0 }] }],
   ["custom", { ...chain({}), ...request({ transaction: "key", resendAfter: "1s" }) }, request({ transaction: "key" })],
-  // schema/validators.ts, systems/custom-twins.ts
+  // schema/network/validators.ts, systems/custom-twins.ts
   ["custom", { "network.weights": [1] }],
   ["custom", twins({ of: [5] })],
   ["custom", twins({ of: [0], share: ["/key"] }), twins({ of: [0] })],
@@ -167,7 +168,7 @@ export const mistakes: readonly Mistake[] = [
   ["kv", { "observe.ingress": "Host" }],
   ["kv", { "observe.goose": true }],
   ["kv", { "observe.grafana": true }],
-  // schema/actions.ts
+  // schema/actions/actions.ts
   ["mesh", members(["5s", 5])],
   ["kv", members(["5s", 0])],
   ["kv", members(["5s", 3])],
@@ -178,7 +179,7 @@ export const mistakes: readonly Mistake[] = [
   ["kv", upgrades({ image: "store:2", members: 4 })],
   ["kv", upgrades({ image: "store:2" }, { image: "store:2" })],
   ["custom", upgrades({ env: {} })],
-  // schema/height-problems.ts
+  // schema/faults/block-trigger-problems.ts
   ["kv", { faults: [{ ...kill({ ordinals: [0] }), at: { height: 20 } }] }],
   ["custom", { actions: [{ ...sent({}).actions[0], at: { blocks: 20 } }] }],
   ["quorum", { actions: [{ ...sent({}).actions[0], at: "soon" }] }],
@@ -188,7 +189,7 @@ export const mistakes: readonly Mistake[] = [
     { actions: [9, 5].map((height) => ({ at: { height }, upgrade: { image: `node:${height}` } })) },
     { "actions[1].at": { height: 15 } },
   ],
-  // schema/request-action.ts, request-problems.ts
+  // schema/actions/request-action.ts, request-problems.ts
   ["kv", sent({ target: { ordinals: [7] } })],
   ["kv", sent({ port: "admin" })],
   ["custom", sent({ port: "admin" })],
@@ -196,7 +197,7 @@ export const mistakes: readonly Mistake[] = [
   ["kv", sent({ json: { name: "{key.base64()}" } }), sent({ json: { name: "a" } })],
   ["kv", { ...sent({}), faults: [pause({ ordinals: [0] })] }],
   ["kv", { ...sent({ target: { share: 1 } }), faults: [pause({ role: "leader" })] }],
-  // schema/faults.ts, fault-meetings.ts
+  // schema/faults/faults.ts, fault-meetings.ts
   ["kv", { faults: [{ at: "1s", kind: "flood", target: { ordinals: [0] } }] }],
   ["kv", { faults: [{ at: "1s", target: { ordinals: [0] } }] }],
   ["kv", { faults: [kill({ role: "king" })] }],
@@ -219,7 +220,8 @@ export const mistakes: readonly Mistake[] = [
   [
     "quorum",
     {
-      ...{ "network.layout": "set-per-node", "network.volumes": { path: "/data", hosts: ["one"] } },
+      "network.layout": "set-per-node",
+      "network.volumes": { path: "/data", hosts: ["one"] },
       faults: [{ at: "5s", kind: "power", target: { share: 1 } }],
     },
   ],
@@ -230,7 +232,7 @@ export const mistakes: readonly Mistake[] = [
   ["kv", { faults: [{ at: "5s", kind: "start", target: { share: 1 } }] }],
   ["kv", { faults: [{ at: "5s", kind: "start", target: { ordinals: [0] }, repeat: { every: "9s", times: 2 } }] }],
   ["kv", { faults: [pause({ role: "follower", count: 2 }), pause({ role: "follower", count: 2 }, "8s")] }],
-  // schema/link-faults.ts, link-problems.ts
+  // schema/faults/link-faults.ts, link-problems.ts
   ["kv", { faults: [cut("some")] }],
   ["ceramic", { "network.replicas": 1, faults: [cut("all")] }],
   ["ceramic", { "network.replicas": 1, "network.links": { profile: "world" } }],
@@ -240,7 +242,7 @@ export const mistakes: readonly Mistake[] = [
   ["kv", { faults: [cut({ isolate: { ordinals: [7] } })] }],
   ["quorum", { "network.consensus": "raft", faults: [cut({ isolate: { role: "validator" } })] }],
   ["kv", { faults: [cut({ between: [{ role: "leader", count: 2 }, "others"] })] }],
-  // schema/objectives.ts, experiment-problems.ts
+  // schema/objectives/objectives.ts, experiment-problems.ts
   ["kv", objective("speed")],
   ["kv", objective("put.inclusion.p99", { max: "1s" })],
   ["kv", objective("success_ratio", {})],
@@ -284,10 +286,10 @@ export const mistakes: readonly Mistake[] = [
       objectives: [],
     },
   ],
-  // schema/value-sizes.ts
+  // schema/workload/value-sizes.ts
   ["kv", { "workload.parameters.valueSize": true }],
   ["kv", { "workload.parameters.valueSize": { from: "64B", to: "32B" } }, { "workload.parameters.valueSize": "64B" }],
-  // schema/arrival.ts
+  // schema/workload/arrival.ts
   ["kv", { "workload.arrival": { stages: [{ rate: "50/s", for: "30s", name: "run" }] } }],
   ["kv", { "workload.arrival": { stages: [{ rate: "50/s", for: "30s", name: "The rush" }] } }],
   ["kv", { "workload.arrival": { stages: [{ to: "500/s", for: "30s" }] } }],
@@ -327,7 +329,7 @@ export const mistakes: readonly Mistake[] = [
   ["mesh", { ...objective("message_latency.0.1", { max: "1s" }), "network.peers": 25 }],
   ["mesh", { ...objective("write_gap", { max: "1s" }), "workload.parameters.interval": "2m" }],
   ["mesh", objective("resync_time", { max: "1s" })],
-  // schema/objective-problems.ts: too few operations, surely or by chance
+  // schema/objectives/problems.ts: too few operations, surely or by chance
   ["kv", { ...objective("put.latency.p99", { max: "1s" }), "workload.arrival.rate": "30/s" }],
   ["kv", { ...objective("get.latency.p99", { max: "1s" }), "workload.arrival": { users: 2, thinkTime: "1s" } }],
   ["kv", { ...objective("get.latency.p99", { max: "1s" }), "workload.arrival.rate": "18/s" }],
@@ -413,7 +415,7 @@ export const mistakes: readonly Mistake[] = [
   ["ceramic", { "workload.operations": { recon_event: 1 } }],
   ["ceramic", { "workload.parameters.anchors": { wait: 60 } }],
   ["custom", { "network.cpuLimit": "100m" }],
-  // schema/placement.ts
+  // schema/placement/declared-zones.ts
   ["kv", { placement: { zones: "a" } }, { placement: { zones: ["a"] } }],
   [
     "kv",

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { AbiCoder } from "ethers";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { RunSpec } from "../../../../schema/run.ts";
+import type { RunSpec } from "../../../../schema/run/spec.ts";
 import { RoleWatch } from "../../../../workloads/conductor/faults/role-watch.ts";
 import type {
   Connector,
@@ -19,7 +19,7 @@ import { connect, role } from "../../../../workloads/quorum/connector.ts";
 import { followFeed } from "../../../../workloads/quorum/feed.ts";
 import { compareWindows } from "../../../../workloads/quorum/reference.ts";
 import { addressOf, selectorOf, toHex } from "../../../../workloads/quorum/transaction.ts";
-import { type Mood, StubChain } from "../../../support/quorum-stub.ts";
+import { type Mood, StubChain } from "../../../support/chains/quorum-stub.ts";
 
 const accountsKey = "22".repeat(32);
 /** The only account. */
@@ -45,7 +45,11 @@ afterEach(async () => {
 
 function specOf(operations: readonly string[] = ["transfer"], workers = 1): RunSpec {
   return {
-    ...{ run: "r1", experiment: "quorum", system: "quorum", seed: 7, workers },
+    run: "r1",
+    experiment: "quorum",
+    system: "quorum",
+    seed: 7,
+    workers,
     operations: Object.fromEntries(operations.map((name) => [name, 1])),
     parameters: { keys: 4, valueSize: 24 },
     endpoints: chain.endpoints,
@@ -125,8 +129,11 @@ describe("beside a raw sender", () => {
         value: 0.8,
         note: "the driver achieved 400/s with 0.80 ms of CPU each, a raw sender 500/s with 0.10 ms of CPU each, in 3 windows of 1000 transfers.",
         reference: {
-          ...{ windows: 3, transfers: 1_000, ratio: 0.8 },
-          ...{ raw: { rate: 500, cpu_ms: 0.1 }, connector: { rate: 400, cpu_ms: 0.8 } },
+          windows: 3,
+          transfers: 1_000,
+          ratio: 0.8,
+          raw: { rate: 500, cpu_ms: 0.1 },
+          connector: { rate: 400, cpu_ms: 0.8 },
         },
       },
     });

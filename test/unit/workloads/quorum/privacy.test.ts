@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from "vitest";
-import type { Endpoint } from "../../../../schema/run.ts";
+import type { Endpoint } from "../../../../schema/run/spec.ts";
 import { openPrivateNode, type PrivateNode } from "../../../../workloads/quorum/privacy.ts";
 import type { NodeRpc } from "../../../../workloads/quorum/rpc.ts";
-import { keyOf, PtmNetwork } from "../../../support/ptm.ts";
+import { keyOf, PtmNetwork } from "../../../support/chains/ptm.ts";
 
 let network: PtmNetwork | undefined;
 let node: PrivateNode | undefined;

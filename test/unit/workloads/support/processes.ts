@@ -13,7 +13,7 @@ import {
   conductorResultSchema,
   type WorkerResult,
   workerResultSchema,
-} from "../../../../schema/results.ts";
+} from "../../../../schema/results/run-files.ts";
 import {
   type RunSpec,
   type RunStatus,
@@ -21,7 +21,7 @@ import {
   runSpecVersion,
   runStatusSchema,
   runTokenHeader,
-} from "../../../../schema/run.ts";
+} from "../../../../schema/run/spec.ts";
 import { parseRunKey } from "../../../../workloads/conductor/token.ts";
 import { FakeKubernetes } from "./fake-kubernetes.ts";
 import { type StubMember, startStubNetwork } from "./stub-kv.ts";

@@ -4,19 +4,19 @@ import { join } from "node:path";
 import { analyseRun } from "../../../../analysis/summary.ts";
 import { checkDurability, readerOf } from "../../../../checkers/durability/read-back.ts";
 import { WriteLog } from "../../../../checkers/durability/write-log.ts";
-import type { WorkerResult } from "../../../../schema/results.ts";
-import type { RunSpec } from "../../../../schema/run.ts";
-import type { Summary } from "../../../../schema/summary.ts";
+import type { WorkerResult } from "../../../../schema/results/run-files.ts";
+import type { Summary } from "../../../../schema/results/summary.ts";
+import type { RunSpec } from "../../../../schema/run/spec.ts";
 import { sleepUntil } from "../../../../workloads/core/clock.ts";
 import type { Connector } from "../../../../workloads/core/connector.ts";
-import { EventLog } from "../../../../workloads/core/events.ts";
+import { EventLog } from "../../../../workloads/core/event-log.ts";
 import { Load } from "../../../../workloads/core/load.ts";
+import { Recorder } from "../../../../workloads/core/operation-stats.ts";
 import { seededRandom } from "../../../../workloads/core/random.ts";
-import { Recorder } from "../../../../workloads/core/recorder.ts";
 import { connect } from "../../../../workloads/custom/connector.ts";
-import { endpointsOf } from "../../../support/link-results.ts";
-import { startAtMs } from "../../../support/operation-results.ts";
-import { editJson, makeRunFolder, type RunOptions } from "../../../support/results.ts";
+import { endpointsOf } from "../../../support/results/link-results.ts";
+import { startAtMs } from "../../../support/results/operation-results.ts";
+import { editJson, makeRunFolder, type RunOptions } from "../../../support/results/results.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
 /** A write as it reaches a store. */
@@ -87,7 +87,11 @@ export async function runOn(store: Store, settings: StoreRun): Promise<Summary> 
   Object.assign(globalThis, { simulatedStore: { connect: client } });
 
   const network = {
-    ...{ system: "custom", image: "store", replicas: store.members.length, ports: { any: 1 }, connector: module },
+    system: "custom",
+    image: "store",
+    replicas: store.members.length,
+    ports: { any: 1 },
+    connector: module,
     role: { call: "role", leader: "body == 'yes'" },
     operations: {
       put: { call: "put", writes: true },
@@ -109,8 +113,16 @@ export async function runOn(store: Store, settings: StoreRun): Promise<Summary> 
   try {
     let planned: RunSpec | undefined;
     const options: RunOptions = {
-      ...{ seed, workers, operations, warmupMs, measureMs, timeoutMs, killAtMs, members: store.members.length },
-      ...{ ratePerSecond: 20, run: settings.run ?? "20260115-120000-ab12" },
+      seed,
+      workers,
+      operations,
+      warmupMs,
+      measureMs,
+      timeoutMs,
+      killAtMs,
+      members: store.members.length,
+      ratePerSecond: 20,
+      run: settings.run ?? "20260115-120000-ab12",
       objectives: settings.objectives ?? [{ metric: "lost_writes", max: 0 }],
       editSpec: (made) => {
         planned = spec(made);

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import * as dagCbor from "@ipld/dag-cbor";
 import { base58btc } from "multiformats/bases/base58";
 import { CID } from "multiformats/cid";
-import type { Endpoint } from "../../../../schema/run.ts";
+import type { Endpoint } from "../../../../schema/run/spec.ts";
 import type { Commit } from "../../../../workloads/ceramic/streams.ts";
 import { cborCid, commitId, streamId } from "../../../../workloads/ceramic/streams.ts";
 

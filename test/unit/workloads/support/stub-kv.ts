@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { Endpoint } from "../../../../schema/run.ts";
+import type { Endpoint } from "../../../../schema/run/spec.ts";
 import { StubFeed, StubLog } from "./stub-feed.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { Endpoint } from "../../../../schema/run.ts";
+import type { Endpoint } from "../../../../schema/run/spec.ts";
 import type { Connector, MemberFeed } from "../../../../workloads/core/connector.ts";
 import type { Completed } from "../../../../workloads/core/load.ts";
 import type { VirtualClock } from "./virtual-clock.ts";

@@ -1,0 +1,110 @@
+import type {
+  BuiltInChecker,
+  BuiltInJudgement,
+  BuiltInViolationKind,
+  Doubt,
+  Violation,
+} from "../../checkers/checker.ts";
+import { propertiesOf, violatedProperty } from "../../checkers/index.ts";
+import type { Experiment } from "../../schema/experiment.ts";
+import type { Objective } from "../../schema/objectives/objectives.ts";
+import type { PropertyResult } from "../../schema/results/summary.ts";
+import type { CheckerOutcome, JudgedViolation } from "../measured-run.ts";
+
+type Declared = Pick<BuiltInChecker, "name" | "title" | "check" | "metrics" | "properties" | "violations">;
+type Requirements = Pick<Experiment, "objectives" | "waive">;
+
+/**
+ * Decides the state of each property of a checker. The order of precedence is: a waiver, a violation, a doubt, a violation that an
+ * objective allows, `notApplicable`, `notChecked`, and evidence. A property with none of these is unknown.
+ *
+ * @throws Error if the judgement names a property or a kind of violation that the checker does not declare
+ */
+export function outcomeOf(checker: Declared, judgement: BuiltInJudgement, experiment: Requirements): CheckerOutcome {
+  requireDeclaredProperties(checker, judgement);
+  const { waive = [] } = experiment;
+  const violations = (judgement.violations ?? []).map((one) => judgeViolation(one, checker, judgement, experiment));
+  const doubts = (judgement.unknown ?? []).filter(({ property = "" }) => !waive.includes(property));
+  const held = { ...(checker.properties === undefined && coverageAsEvidence(checker, judgement)), ...judgement.held };
+  const unproved: Doubt[] = [];
+
+  const stateOf = (name: string, title: string): Omit<PropertyResult, "name" | "checker" | "title"> | undefined => {
+    const own = violations.filter(({ property }) => property === name);
+    if (waive.includes(name)) {
+      const text = `the experiment waives it${own[0] === undefined ? "" : `, and it was violated: ${own[0].text}`}`;
+      return { state: "not-checked", text, waived: true };
+    }
+    const failing = own.find(({ isAllowed }) => !isAllowed);
+    if (failing !== undefined) return { state: "violated", text: failing.text };
+    const isApplicable = !judgement.notApplicable?.includes(name);
+    const doubt =
+      doubts.find(({ property }) => property === name) ?? doubts.find(({ property }) => !property && isApplicable);
+    if (doubt !== undefined) return { state: "unknown", text: withoutPeriod(doubt.text) };
+    if (own[0] !== undefined) return { state: "violated", text: own[0].text, allowed: true };
+    if (!isApplicable) return undefined;
+    const whyNot = judgement.notChecked?.[name];
+    if (whyNot) return { state: "not-checked", text: withoutPeriod(whyNot) };
+    if (held[name]) return { state: "held", text: withoutPeriod(held[name]) };
+    const text = `the checker ${checker.name} returned no evidence for "${title}"`;
+    unproved.push({ text: `${text}.`, fix: `Fix the checker, or add ${name} to \`waive\`.`, property: name });
+    return { state: "unknown", text };
+  };
+
+  const properties = Object.entries(propertiesOf(checker)).flatMap(([name, definition]) => {
+    const title = judgement.titles?.[name] ?? definition.title;
+    const result = stateOf(name, title);
+    return result === undefined ? [] : { name, checker: checker.name, title, ...result };
+  });
+  // A doubt about the whole checker also concerns its metrics, so it remains if an objective may use one.
+  const isAllWaived = properties.length > 0 && properties.every(({ waived }) => waived);
+  const hasObjective = experiment.objectives.some(
+    ({ metric }) => metric in checker.metrics || metric in judgement.metrics,
+  );
+  const unknown = isAllWaived && !hasObjective ? [] : [...doubts, ...unproved];
+  return { checker, judgement: { ...judgement, unknown }, violations, properties };
+}
+
+const withoutPeriod = (text: string): string => text.replace(/\.$/, "");
+
+/** A checker that declares no properties states its evidence in `coverage`. */
+const coverageAsEvidence = ({ name }: Declared, { coverage }: BuiltInJudgement): Record<string, string> => ({
+  [name]: coverage || "the checker reported no violation",
+});
+
+function requireDeclaredProperties(checker: Declared, judgement: BuiltInJudgement): void {
+  const { held = {}, notChecked = {}, notApplicable = [], unknown = [] } = judgement;
+  const doubted = unknown.flatMap(({ property }) => property ?? []);
+  const named = [...Object.keys(held), ...Object.keys(notChecked), ...notApplicable, ...doubted];
+  const stray = named.find((name) => !Object.hasOwn(propertiesOf(checker), name));
+  if (stray !== undefined) throw new Error(`judge returned the property ${stray}, which is not in its \`properties\``);
+}
+
+function judgeViolation(
+  violation: Violation,
+  checker: Declared,
+  { metrics }: BuiltInJudgement,
+  { objectives, waive = [] }: Requirements,
+): JudgedViolation {
+  const rule = checker.violations?.[violation.kind];
+  if (rule === undefined)
+    throw new Error(`judge returned the kind ${violation.kind}, which is not in its \`violations\``);
+  const property = violatedProperty(checker, rule);
+  // Without a property, the violation would have no row in the verdict.
+  if (property === undefined || !Object.hasOwn(propertiesOf(checker), property))
+    throw new Error(`the kind ${violation.kind} violates none of the checker's \`properties\``);
+  const isAllowed = waive.includes(property) || isWithinObjectives(rule, metrics, objectives);
+  return { ...violation, rule, property, isAllowed };
+}
+
+/** Objectives allow a violation only if its metric shows it, and all objectives on that metric accept the value. */
+function isWithinObjectives(
+  rule: BuiltInViolationKind,
+  metrics: BuiltInJudgement["metrics"],
+  objectives: readonly Objective[],
+): boolean {
+  const value = rule.metric === undefined ? undefined : metrics[rule.metric];
+  const written = objectives.filter(({ metric }) => metric === rule.metric);
+  if (rule.strict || value === undefined || written.length === 0) return false;
+  if (value > (rule.max ?? value)) return written.every(({ max = value }) => value <= max);
+  return value < (rule.min ?? value) && written.every(({ min = value }) => value >= min);
+}

@@ -1,0 +1,148 @@
+import { z } from "zod";
+import type { AnalyzedRun, BuiltInChecker, BuiltInJudgement, RecordedOperation } from "../../checkers/checker.ts";
+import { allCheckers, builtInCheckers, checkersOf } from "../../checkers/index.ts";
+import { messageOf } from "../../schema/errors.ts";
+import { type CheckerResult, type ObjectiveResult, spanSchema, textTableSchema } from "../../schema/results/summary.ts";
+import { systemOf } from "../../schema/systems/index.ts";
+import type { CheckerOutcome, MeasuredRun } from "../measured-run.ts";
+import { LoggedOperation } from "../results/events.ts";
+import { outcomeOf } from "./properties.ts";
+
+/** Runs the built-in checkers of the run's system, and the project's own checkers that the run was started with. */
+export async function runCheckers(run: MeasuredRun): Promise<CheckerOutcome[]> {
+  const system = systemOf(run.experiment.network);
+  // The connector of any system can deliver the tables of a checker.
+  const builtIn = builtInCheckers.filter((one) => one.tables !== undefined || checkersOf(system).includes(one));
+  const results: CheckerOutcome[] = [];
+  for (const name of [...builtIn.map((one) => one.name), ...(run.spec.checkers ?? [])]) {
+    const checker = allCheckers().find((one) => one.name === name);
+    try {
+      if (checker === undefined) throw new Error("orrery.config.ts does not list it");
+      const judgement = await judgeWith(checker, run);
+      if (judgement !== undefined) results.push(outcomeOf(checker, judgement, run.experiment));
+    } catch (error) {
+      const text = `the checker ${name} could not judge the run: ${messageOf(error).replace(/\.$/, "")}.`;
+      const fix = "Fix the checker. To judge this run again, delete its summary.json and run `orrery report`.";
+      const judgement = { metrics: {}, unknown: [{ text, fix }], coverage: "", section: () => null };
+      results.push(outcomeOf(checker ?? { name, title: name, metrics: {} }, judgement, run.experiment));
+    }
+  }
+  return results;
+}
+
+const doubt = z.strictObject({
+  text: z.string(),
+  fix: z.string(),
+  property: z.string().optional(),
+  machine: z.literal(true).optional(),
+  check: z.string().optional(),
+});
+const doubts = z.array(doubt).optional();
+const textsByProperty = z.record(z.string(), z.string().min(1)).optional();
+/** Unknown keys are refused, because a misspelled `violations` would otherwise pass the run. */
+const judgementSchema = z.strictObject({
+  metrics: z.record(z.string(), z.number()),
+  held: textsByProperty,
+  notChecked: textsByProperty,
+  notApplicable: z.array(z.string()).optional(),
+  violations: z
+    .array(
+      z.strictObject({
+        kind: z.string(),
+        text: z.string(),
+        cause: z.string().optional(),
+        atMs: z.number().optional(),
+        proof: textTableSchema.optional(),
+        operations: z.array(spanSchema).optional(),
+      }),
+    )
+    .optional(),
+  unknown: doubts,
+  warnings: doubts,
+  coverage: z.string(),
+  text: z.string().optional(),
+  tables: z.array(textTableSchema).optional(),
+  section: z.function().optional(),
+});
+
+async function judgeWith(checker: BuiltInChecker, run: MeasuredRun): Promise<BuiltInJudgement | undefined> {
+  const observations = run.workers.map((worker) => worker.observations[checker.name]);
+  const analyzed: AnalyzedRun = {
+    ...run,
+    faults: run.conductor.faults,
+    observations,
+    operations: () => operationsOf(run),
+  };
+  if (builtInCheckers.includes(checker)) return await checker.judge(analyzed);
+  const silent = checker.record === undefined ? -1 : observations.indexOf(undefined);
+  if (silent >= 0) throw new Error(`worker ${silent} delivered no observations for it`);
+  const judgement = await checker.judge(analyzed);
+  const { error } = judgementSchema.safeParse(judgement);
+  if (error !== undefined)
+    throw new Error(`judge returned an invalid result: ${z.prettifyError(error).replaceAll(/\s+/g, " ")}`);
+  const stray = Object.keys(judgement?.metrics ?? {}).find((name) => !Object.hasOwn(checker.metrics, name));
+  if (stray !== undefined) throw new Error(`judge returned the metric ${stray}, which is not in its \`metrics\``);
+  return judgement;
+}
+
+function* operationsOf({ workers }: MeasuredRun): Iterable<RecordedOperation> {
+  for (const { events } of workers) {
+    for (let row = 0; row < events.rows; row += 1) yield new LoggedOperation(events, row);
+  }
+}
+
+/** True if a checker found a violation that no objective allows. */
+export const hasViolation = (checked: readonly CheckerOutcome[]): boolean =>
+  checked.some(({ violations }) => violations.some(({ isAllowed }) => !isAllowed));
+
+/** Adds a missed objective for each violation that is not allowed, unless a written objective already reports it. */
+export function withViolations(
+  written: readonly ObjectiveResult[],
+  checked: readonly CheckerOutcome[],
+): ObjectiveResult[] {
+  let results = [...written];
+  for (const { checker, judgement, violations } of checked) {
+    for (const { rule, text, isAllowed } of violations) {
+      const { metric, min, max, strict } = rule;
+      const isReported = results.some((one) => one.metric === metric && !one.met && (one.implied || !strict));
+      if (metric === undefined || isAllowed || isReported) continue;
+      const kind = checker.metrics[metric]?.kind ?? "count";
+      const bounds = { ...(min !== undefined && { min }), ...(max !== undefined && { max }) };
+      const reason = strict ? text : `${text}; to allow that, add an objective on ${metric}`;
+      results = results.filter((one) => !strict || one.metric !== metric);
+      results.push({
+        metric,
+        kind,
+        ...bounds,
+        value: judgement.metrics[metric] ?? null,
+        met: false,
+        implied: true,
+        reason,
+      });
+    }
+  }
+  const causes = checked.flatMap(({ violations }) => violations.filter(({ isAllowed }) => !isAllowed));
+  return results.map((result) => {
+    const { cause } = causes.find(({ rule }) => rule.metric === result.metric) ?? {};
+    return cause === undefined || result.met ? result : { ...result, cause };
+  });
+}
+
+/** Returns the checker's entry in summary.json. */
+export const resultOf = ({ checker, judgement: { text, tables = [] }, violations }: CheckerOutcome): CheckerResult => ({
+  name: checker.name,
+  title: checker.title,
+  ...(text !== undefined && { text }),
+  violations: violations.map(({ kind, property, rule, text, cause, atMs = null, isAllowed, proof, operations }) => ({
+    kind,
+    property,
+    description: rule.description,
+    text,
+    ...(cause !== undefined && { cause }),
+    at_ms: atMs,
+    allowed: isAllowed,
+    ...(proof && { proof }),
+    ...(operations && { operations: [...operations] }),
+  })),
+  tables: [...tables],
+});

@@ -1,0 +1,164 @@
+import { parseMetric } from "../../schema/objectives/metrics.ts";
+import {
+  failoverNeeds,
+  minBeyondPercentile,
+  operationsNeeded,
+  servedOperations,
+} from "../../schema/objectives/sample-requirements.ts";
+import { systemOf } from "../../schema/systems/index.ts";
+import type { WholeRun } from "../measured-run.ts";
+import { decodeHistogram, percentilesMs } from "../metrics/histogram.ts";
+import { measuredOperations } from "../metrics/measured-operations.ts";
+import { failedOf } from "../metrics/merge-workers.ts";
+import { Numbers, nearestRank } from "../metrics/numbers.ts";
+import { faultName, formatCount, formatMs, plural } from "../report/format.ts";
+import { eachOperation, type LoggedOperation } from "../results/events.ts";
+import type { WorkerData } from "../results/read.ts";
+import type { Check, Findings } from "./check.ts";
+import { reasons } from "./reasons.ts";
+import { thresholds } from "./thresholds.ts";
+
+/** Three records of the same operations, made apart: counters, histograms and the event log. */
+export const agreementCheck: Check<WholeRun> = ({ workers }, found) => {
+  for (const worker of workers) {
+    const names = new Set([...Object.keys(worker.result.operations), ...worker.events.operations]);
+    for (const name of names) compareRecords(worker, name, found);
+  }
+  const rows = workers.reduce((sum, worker) => sum + worker.events.rows, 0);
+  return `${formatCount(rows)} events agree with the counters and the histograms.`;
+};
+
+function compareRecords(worker: WorkerData, name: string, found: Findings): void {
+  const counted = worker.result.operations[name];
+  const { report } = reasons["events-disagree"];
+  const differ = (text: string): void => found.failure(`worker ${worker.index}, ${name}: ${text}.`, report);
+  if (counted === undefined) {
+    differ("there are events but no counters");
+    return;
+  }
+  const { outcomes, latenciesUs, logged } = measuredEvents(worker, name);
+  const compare = (what: string, counter: number, other: number, record = "events"): boolean => {
+    if (counter !== other) {
+      differ(`${formatCount(counter)} ${what} by the counters, ${formatCount(other)} by the ${record}`);
+    }
+    return counter === other;
+  };
+  const answered = counted.succeeded + failedOf(counted);
+  compare("operations offered", counted.offered, counted.sent + counted.dropped);
+  compare("operations sent", counted.sent, latenciesUs.length);
+  compare("operations answered", answered, latenciesUs.length);
+  // Only the intervals count the warm-up, whose operations checkers judge too.
+  const completed = counted.intervals.reduce((sum, interval) => sum + interval.completed, 0);
+  compare("operations of all phases", completed, logged);
+  const counters: Readonly<Record<string, number>> = { ok: counted.succeeded, ...counted.errors };
+  for (const code of new Set([...outcomes.keys(), ...Object.keys(counters)])) {
+    compare(code === "ok" ? "successes" : `errors "${code}"`, counters[code] ?? 0, outcomes.get(code) ?? 0);
+  }
+  const latency = decodeHistogram(counted.latency);
+  const totals = [
+    [answered, latency],
+    [counted.succeeded, decodeHistogram(counted.successLatency)],
+    [answered, decodeHistogram(counted.serviceTime)],
+  ] as const;
+  const agree = totals.map(([count, { totalCount }]) => compare("recorded latencies", count, totalCount, "histogram"));
+  const exact = (nearestRank(latenciesUs, 0.99) ?? 0) / 1000;
+  const recorded = percentilesMs(latency)?.p99 ?? 0;
+  // One µs of rounding on either side, and the width of a histogram bucket.
+  if (!agree.includes(false) && Math.abs(recorded - exact) > 0.002 + exact * thresholds.histogramResolution) {
+    differ(`p99 is ${formatMs(recorded)} by the histogram, ${formatMs(exact)} by the events`);
+  }
+}
+
+/** Counts all events of an operation, and returns the outcomes and latencies of those in the measure phase. */
+function measuredEvents(worker: WorkerData, name: string) {
+  const outcomes = new Map<string, number>();
+  const latenciesUs = new Numbers();
+  let succeeded = 0;
+  let logged = 0;
+  const count = (one: LoggedOperation): void => {
+    logged += 1;
+    if (!one.measured) return;
+    latenciesUs.push(one.completedUs - one.intendedUs);
+    if (one.ok) succeeded += 1;
+    else outcomes.set(one.outcome, (outcomes.get(one.outcome) ?? 0) + 1);
+  };
+  eachOperation([worker], count, [name]);
+  return { outcomes: new Map([["ok", succeeded], ...outcomes]), latenciesUs: latenciesUs.all, logged };
+}
+
+/** Enough operations lie beyond every percentile an objective judges. */
+export const sampleCheck: Check<WholeRun> = (run, found) => {
+  const { serve, more } = reasons["too-few-operations"];
+  const all = [...run.totals.values()].reduce((sum, operation) => sum + operation.latency.totalCount, 0);
+  if (all === 0) found.failure("no operation was answered in the measure phase.", serve);
+  const judged = new Set(run.objectives.map((objective) => objective.metric));
+  for (const metric of all === 0 ? [] : judged) {
+    const wanted = parseMetric(metric, systemOf(run.experiment.network));
+    if (wanted?.percentile === undefined || (wanted.checker !== undefined && wanted.measure !== "latency")) {
+      continue; // a checker counts the events of its own percentiles
+    }
+    const needed = operationsNeeded(wanted.percentile);
+    const count = measuredOperations(run, wanted);
+    if (count < needed) {
+      const text = `the objective on ${metric} is based on ${plural(count, "operation")}; it needs ${formatCount(needed)}, so that ${minBeyondPercentile} lie beyond it.`;
+      found.failure(text, more);
+    }
+  }
+  return `${formatCount(all)} operations were measured, enough for every percentile judged.`;
+};
+
+/** Outages as short as the objective allows could be seen at all, above the noise of the undisturbed network. */
+export const failoverCheck: Check<WholeRun> = (run, found) => {
+  const { failovers } = run;
+  if (failovers.length === 0) {
+    return null;
+  }
+  const { later, faster, quieter } = reasons["failover-unclear"];
+  const judged = run.objectives.filter(({ metric }) => metric === "failover");
+  const bounds = judged.flatMap(({ max }) => max ?? []);
+  const strictest = Math.min(...bounds);
+  const coarsest = Math.max(0, ...failovers.map((failover) => failover.thresholdMs ?? 0));
+  const gapMs = writeGapMs(run);
+  if (failovers.some(({ state }) => state === "unknown")) {
+    const text = "failover is unknown: too few writes preceded the fault to establish normal latency.";
+    found.add(judged.length > 0 ? "failure" : "warning", text, later);
+  }
+  if (bounds.length > 0) checkWatched(run, strictest, gapMs, found);
+  // Failover is known to one gap between writes, so one that is longer by more than that is a miss for certain.
+  const { failover = Number.POSITIVE_INFINITY } = run.metrics;
+  if (gapMs > strictest && failover <= strictest + gapMs) {
+    const text = `writes were due every ${formatMs(gapMs)}, so shorter outages may go undetected, but the failover objective is at most ${formatMs(strictest)}.`;
+    found.failure(text, faster);
+  }
+  if (coarsest > strictest) {
+    const text = `outages under ${formatMs(coarsest)} do not stand out from this run's noise, but the failover objective is at most ${formatMs(strictest)}.`;
+    found.failure(text, quieter);
+  }
+  return `Normal latency is low enough to detect outages longer than ${formatMs(coarsest)}.`;
+};
+
+/** Mean time between writes that were due in the measure phase; failover is measured by these. */
+function writeGapMs({ spec, experiment, totals }: WholeRun): number {
+  const names = servedOperations([...totals.keys()], systemOf(experiment.network).writes);
+  const due = names.reduce((sum, name) => sum + (totals.get(name)?.offered ?? 0), 0);
+  return spec.phases.measureMs / Math.max(1, due);
+}
+
+/** Finds faults so near the end that writes could still have been served in time, or have yet to be disturbed. */
+function checkWatched(
+  { conductor, failovers, measureFromMs, spec }: WholeRun,
+  boundMs: number,
+  gapMs: number,
+  found: Findings,
+): void {
+  const endMs = measureFromMs + spec.phases.measureMs;
+  for (const [position, { index, kind, actedAtMs }] of conductor.faults.entries()) {
+    const state = failovers[position]?.state;
+    const neededMs = state === "not-recovered" ? boundMs + gapMs : state === "none" ? failoverNeeds.onsetMs : 0;
+    const watchedMs = endMs - (actedAtMs ?? endMs);
+    if (watchedMs < neededMs) {
+      const text = `the measure phase ended ${formatMs(watchedMs)} after ${faultName({ index, kind })}, too soon to say whether failover takes at most ${formatMs(boundMs)}.`;
+      found.failure(text, reasons["failover-unclear"].earlier);
+    }
+  }
+}

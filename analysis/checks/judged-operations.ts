@@ -1,0 +1,47 @@
+import { parseMetric } from "../../schema/objectives/metrics.ts";
+import { judgedOperations } from "../../schema/objectives/sample-requirements.ts";
+import { systemOf } from "../../schema/systems/index.ts";
+import type { WholeRun } from "../measured-run.ts";
+import { measuredOperations } from "../metrics/measured-operations.ts";
+import { whyEmpty } from "../metrics/run-metrics.ts";
+import { isMeasured } from "../metrics/system-metrics.ts";
+import { plural } from "../report/format.ts";
+import type { Check } from "./check.ts";
+import { reasons } from "./reasons.ts";
+
+const fixes = reasons["nothing-judged"];
+
+/** The load gave every objective something to judge. What the network then made of it is a result, not a doubt. */
+export const judgedCheck: Check<WholeRun> = (run, found) => {
+  const metrics = [...new Set(run.objectives.map(({ metric }) => metric))];
+  for (const metric of metrics) {
+    const why = whyUnjudged(metric, run);
+    if (why !== undefined) found.failure(`the objective on ${metric} judged nothing: ${why}.`, fixes.more);
+  }
+  return metrics.length === 0 ? null : `The run has data for ${plural(metrics.length, "metric")} with objectives.`;
+};
+
+function whyUnjudged(metric: string, run: WholeRun): string | undefined {
+  const { experiment, spec, totals } = run;
+  const system = systemOf(experiment.network);
+  const empty = whyEmpty(metric, run);
+  if (metric === "gap") return isTooLong(run) ? undefined : empty;
+  const isOffered = (names: readonly string[]): boolean => names.some((name) => (totals.get(name)?.offered ?? 0) > 0);
+  const judged = judgedOperations(metric, system, Object.keys(spec.operations));
+  const parsed = parseMetric(metric, system);
+  if (!isOffered(judged) && (!parsed?.definition?.includesWarmup || empty !== undefined)) {
+    const names = judged.length === 0 ? `operation of ${system.title}` : judged.join(" or ");
+    return `no ${names} was due in the measure phase`;
+  }
+  if (parsed?.stage !== undefined && measuredOperations(run, parsed) === 0) {
+    return `no operation was due during ${parsed.stage}`;
+  }
+  const own = parsed?.own;
+  return own !== undefined && own.operations === undefined && !isMeasured(metric, run)
+    ? "it was not measured"
+    : undefined;
+}
+
+/** One that is too long is a miss, though nothing new was sent meanwhile: users may have waited for answers. */
+const isTooLong = ({ objectives, metrics: { gap = 0 } }: WholeRun): boolean =>
+  objectives.some(({ metric, max = Number.POSITIVE_INFINITY }) => metric === "gap" && gap > max);

@@ -1,0 +1,283 @@
+import { nameSome } from "../../schema/errors.ts";
+import type { Objective } from "../../schema/objectives/objectives.ts";
+import { type ExpressionTraits, traitsOf } from "../../schema/observe/promql.ts";
+import { type Evaluation, evaluationMs } from "../../schema/results/telemetry-files.ts";
+import { lengthOf, type Stretch } from "../../schema/workload/schedule.ts";
+import type { WholeRun } from "../measured-run.ts";
+import { unwantedRestarts } from "../metrics/pod-changes.ts";
+import {
+  evaluationOf,
+  isBetween,
+  isUnusedCounter,
+  isUsable,
+  longestScrapeGapMs,
+  numberOf,
+  type ScrapeWindow,
+  scrapeWindows,
+  timeJudged,
+  unreadMembers,
+  valuesBetween,
+  valuesJudged,
+  violates,
+} from "../metrics/promql.ts";
+import {
+  type Downtime,
+  downtimes,
+  missedSamples,
+  missedScrapes,
+  presenceOf,
+  wasDown,
+} from "../metrics/scrape-coverage.ts";
+import { judgeObjectives } from "../objectives.ts";
+import { formatMetric, plural } from "../report/format.ts";
+import { type Check, type Finding, Findings } from "./check.ts";
+import { reasons } from "./reasons.ts";
+
+const fixes = reasons.expressions;
+
+/** One objective with its data. */
+interface Subject {
+  readonly run: WholeRun;
+  readonly objective: Objective;
+  readonly evaluation: Evaluation;
+  readonly traits: ExpressionTraits;
+  readonly windows: readonly ScrapeWindow[];
+  readonly down: readonly Downtime[];
+}
+
+/** A pass needs data from every member for all of the judged time. A run that missed an objective fails without it, too. */
+export const expressionsCheck: Check<WholeRun> = (run, found) => {
+  const judged = run.objectives.filter(({ promql }) => promql !== undefined);
+  if (judged.length === 0) return null;
+  if (run.observed === null) {
+    found.failure("Prometheus data could not be collected: metrics.json is missing.", fixes.prometheus);
+    return "";
+  }
+  const gaps = new Findings();
+  const isOlder = run.observed.evaluations === undefined;
+  const unread = unreadMembers(run);
+  if (unread.length > 0) {
+    (isOlder ? found : gaps).failure(`Prometheus never read the metrics of ${unread.join(", ")}.`, fixes.members);
+  }
+  for (const objective of judged) {
+    const evaluation = evaluationOf(objective, run);
+    const { length } = valuesJudged(objective, run);
+    if (evaluation?.problem !== undefined) {
+      found.failure(`Prometheus could not evaluate ${objective.metric}: ${evaluation.problem}`, fixes.prometheus);
+    } else if (length === 0) found.failure(...whyNoValue(objective, evaluation));
+    else if (evaluation === undefined) checkOlderResults(objective, length, run, found);
+    else {
+      const traits = traitsOf(evaluation.expression);
+      const windows = scrapeWindows(objective, run, evaluation);
+      const subject = { run, objective, evaluation, traits, windows, down: downtimes(run, evaluation) };
+      for (const check of [checkScrapes, checkPresence, checkResults, checkClosingScrapes]) check(subject, gaps);
+    }
+  }
+  const fails = [...judgeObjectives(run.objectives, run.metrics, run), ...unwantedRestarts(run)].some(
+    ({ met }) => !met,
+  );
+  const distinct = new Map<string, Finding>(gaps.all.map((finding) => [finding.text, finding]));
+  for (const { severity, text, fix } of distinct.values()) found.add(fails ? "warning" : severity, text, fix);
+  return `Prometheus had values for ${plural(judged.length, "expression")}.`;
+};
+
+function whyNoValue({ metric, promql }: Objective, evaluation: Evaluation | undefined): [text: string, fix: string] {
+  const similar = evaluation?.inputs.flatMap(({ similarNames = [] }) => similarNames) ?? [];
+  if (evaluation?.series.some(({ points }) => points.some(([, value]) => typeof value !== "number"))) {
+    return [`The expression ${metric} was never a finite number.`, fixes.undefined];
+  }
+  const hint = similar.length === 0 ? "" : ` The members export ${similar.join(", ")}.`;
+  const fix = `${fixes.names} If no result means 0, write \`(${promql}) or vector(0)\`.`;
+  return [`The expression ${metric} never had a value.${hint}`, fix];
+}
+
+/** Older results have neither scrape times nor NaN values. */
+function checkOlderResults(objective: Objective, values: number, run: WholeRun, found: Findings): void {
+  const lastsMs = objective.during === "run" ? run.spec.phases.measureMs : lengthOf(timeJudged(objective, run));
+  const evaluations = Math.floor(lastsMs / evaluationMs);
+  if (values < evaluations / 2) {
+    found.warning(
+      `The expression ${objective.metric} had a value in only ${values} of ${evaluations} evaluations.`,
+      fixes.names,
+    );
+  }
+}
+
+const at = (atMs: number | undefined, { measureFromMs }: WholeRun): string =>
+  `${(((atMs ?? 0) - measureFromMs) / 1000).toFixed(1)} s`;
+
+/** An aggregation hides a member that is not scraped, and the look-back of Prometheus repeats old samples. */
+function checkScrapes({ run, evaluation, traits, windows, down }: Subject, found: Findings): void {
+  const hasSource = evaluation.inputs.some(({ members, others }) => members.length + others.length > 0);
+  if (!hasSource && traits.selectors.some(({ name }) => name !== undefined)) {
+    found.failure(`Prometheus scraped no target that ${evaluation.expression} selects.`, fixes.members);
+  }
+  for (const input of evaluation.inputs) {
+    for (const member of input.members) {
+      const missing = windows.flatMap((window) => missedScrapes(member, window, down));
+      if (missing.length === 0) continue;
+      const count = `${plural(missing.length, "scrape")} of ${member.pod}`;
+      found.failure(`Prometheus missed ${count} while it was up, the first at ${at(missing[0], run)}.`, fixes.members);
+    }
+    for (const { pod, missing } of windows.flatMap((window) => missedSamples(input, window, down, run))) {
+      if (missing.length === 0) continue;
+      const what = pod === undefined ? input.selector : `${input.selector} of ${pod}`;
+      found.failure(`The metric ${what} had no recent sample at ${at(missing[0], run)}.`, fixes.prometheus);
+    }
+  }
+}
+
+/** A member can answer every scrape and still omit the metric, or report NaN or an old sample for it. */
+function checkPresence({ run, objective, evaluation, traits, windows, down }: Subject, found: Findings): void {
+  if (isUnusedCounter(objective, evaluation)) {
+    found.warning(`No member ever exported ${objective.promql}, so it counts as 0.`, `${fixes.absent} ${fixes.names}`);
+    return;
+  }
+  const named = evaluation.inputs.filter((input) => traits.selectors.find(({ text }) => text === input.selector)?.name);
+  for (const { selector, members, similarNames = [] } of named) {
+    if (similarNames.length > 0) {
+      found.warning(`No member exports ${selector}; they export ${similarNames.join(", ")}.`, fixes.names);
+    }
+    const silent = requiresEveryMember(objective, traits) ? membersWithoutSample(members, windows, down) : [];
+    if (silent.length > 0) {
+      found.failure(
+        `The metric ${selector} was absent or NaN in every scrape of ${nameSome(silent)}.`,
+        fixes.someMembers,
+      );
+    }
+    for (const window of windows) {
+      const all = members.map((member) => ({ pod: member.pod, ...presenceOf(member, window, down) }));
+      for (const { pod, stops, starts } of all) {
+        // A metric of the leader moves to another member.
+        const moved = (atMs: number) =>
+          all.some((other) => other.pod !== pod && other.starts.some((ms) => Math.abs(ms - atMs) < 2 * evaluationMs));
+        const stop = stops.find((atMs) => !moved(atMs));
+        if (stop !== undefined) {
+          const text = `The pod ${pod} stopped reporting a current number for ${selector} at ${at(stop, run)}.`;
+          found.add(traits.handlesAbsence ? "warning" : "failure", text, fixes.absent);
+        }
+        if (starts.length > 0 && traits.countsEvents && traits.hasRange) {
+          const text = `The counter ${selector} appeared on ${pod} at ${at(starts[0], run)}, and a rate does not count its first value.`;
+          found.add(objective.max === 0 ? "failure" : "warning", text, fixes.newCounter);
+        }
+      }
+      const lacking = all
+        .filter(({ pod, absent, stops }) => absent.length > 0 && stops.length === 0 && !silent.includes(pod))
+        .map(({ pod }) => pod);
+      if (lacking.length > 0 && !traits.handlesAbsence) {
+        found.warning(
+          `The metric ${selector} was absent or NaN in some or all scrapes of ${lacking.join(", ")}.`,
+          fixes.absent,
+        );
+      }
+    }
+  }
+}
+
+/** False if the expression says what a missing series means, or bounds counters that appear with their first event. */
+const requiresEveryMember = (
+  { min }: Objective,
+  { handlesAbsence, filters, countsEvents }: ExpressionTraits,
+): boolean => !handlesAbsence && !filters && !(countsEvents && min === undefined);
+
+/** Returns the pods that answered scrapes in the windows, but never with a number for the metric. */
+function membersWithoutSample(
+  members: Evaluation["inputs"][number]["members"],
+  windows: readonly ScrapeWindow[],
+  down: readonly Downtime[],
+): string[] {
+  return members.flatMap((member) => {
+    const scrapes = windows.flatMap((window) => member.scrapes.filter((atMs) => isBetween(window, atMs)));
+    const absent = windows.flatMap((window) => presenceOf(member, window, down).absent);
+    return scrapes.length > 0 && absent.length === scrapes.length ? member.pod : [];
+  });
+}
+
+/** Returns the first stretch without a time in `times` that is longer than one missed scrape and is not excused. */
+function firstGap(times: readonly number[], { fromMs, toMs }: Stretch, isExcused: (gap: Stretch) => boolean) {
+  const edges = [fromMs, ...times.filter((atMs) => atMs > fromMs && atMs < toMs), toMs];
+  return edges
+    .slice(1)
+    .map((endMs, index) => ({ fromMs: edges[index] ?? endMs, toMs: endMs }))
+    .find((gap) => gap.toMs - gap.fromMs > longestScrapeGapMs && !isExcused(gap));
+}
+
+/** Complete inputs can still give no number: a quantile without observations is NaN, and a short range is empty. */
+function checkResults({ run, objective, evaluation, traits, windows, down }: Subject, found: Findings): void {
+  if (isUnusedCounter(objective, evaluation)) return;
+  const series = evaluation.series.map(({ labels, points }) => ({
+    labels,
+    usable: points.flatMap(([atMs, value]) => (isUsable(objective, numberOf(value)) ? atMs : [])),
+    unusable: points.flatMap(([atMs, value]) => (isUsable(objective, numberOf(value)) ? [] : atMs)),
+  }));
+  const report = (severity: Finding["severity"], what: string, gap: Stretch | undefined, fix: string) => {
+    if (gap)
+      found.add(
+        severity,
+        `The expression ${what} had no finite value from ${at(gap.fromMs, run)} to ${at(gap.toMs, run)}.`,
+        fix,
+      );
+  };
+  /** A downtime excuses a gap that it covers, except for two scrapes at each end: a rate needs as many. */
+  const excusedBy = (pod: string | undefined) => (gap: Stretch) => {
+    for (let atMs = gap.fromMs; atMs <= gap.toMs; atMs += evaluation.stepMs) {
+      if (!wasDown(down, pod, { fromMs: atMs - 2 * evaluationMs, toMs: atMs + evaluationMs })) return false;
+    }
+    return true;
+  };
+  // One member that is down can leave a result of all members undefined, but not the statistics of other pods.
+  const others = evaluation.inputs.flatMap((input) => input.others.map(({ pod }) => pod));
+  const sources = others.length === 0 ? [undefined] : others;
+  const anyUsable = [...new Set(series.flatMap(({ usable }) => usable))].sort((left, right) => left - right);
+  for (const { judged } of windows) {
+    // A series that the load creates has its second sample, and so a rate, two scrapes after the start.
+    const window = { ...judged, fromMs: Math.max(judged.fromMs, run.startAtMs + (traits.hasRange ? evaluationMs : 0)) };
+    const empty = firstGap(anyUsable, window, (gap) => sources.every((pod) => excusedBy(pod)(gap)));
+    const isUndefined = (gap: Stretch | undefined, unusable: readonly number[]) =>
+      gap !== undefined && unusable.some((atMs) => isBetween(gap, atMs));
+    const hasNaN = series.some(({ unusable }) => isUndefined(empty, unusable));
+    const isIntended = !hasNaN && (traits.filters || (traits.countsEvents && objective.min === undefined));
+    const fix = hasNaN ? fixes.undefined : empty?.fromMs === window.fromMs ? fixes.late : fixes.absent;
+    report(isIntended ? "warning" : "failure", objective.metric, empty, fix);
+    for (const { labels, usable, unusable } of empty === undefined && series.length > 1 ? series : []) {
+      const firstMs = usable.find((atMs) => isBetween(window, atMs));
+      const gap = firstGap(usable, { ...window, fromMs: firstMs ?? window.fromMs }, excusedBy(labels.pod));
+      const name = `${objective.metric} of ${JSON.stringify(labels)}`;
+      if (isUndefined(gap, unusable)) report("failure", name, gap, fixes.undefined);
+      else if (firstMs !== undefined && !traits.filters && !traits.handlesAbsence)
+        report("warning", name, gap, fixes.absent);
+    }
+  }
+}
+
+/**
+ * A violation that first shows in the scrapes after a window began either in its last moments or after it. That prevents a
+ * pass, unless the experiment changed something at the end of the window that explains the violation.
+ */
+function checkClosingScrapes({ run, objective, evaluation, traits, windows }: Subject, found: Findings): void {
+  if (valuesJudged(objective, run).some((value) => violates(objective, value))) return;
+  for (const { toMs, closing } of windows) {
+    const value = valuesBetween(objective, evaluation, closing).find((one) => violates(objective, one));
+    if (value === undefined) continue;
+    const isLoadOver = toMs >= run.measureFromMs + run.spec.phases.measureMs;
+    const isFallingRate = traits.hasRange && value < (objective.min ?? value);
+    const faultStarts = run.conductor.faults.some(
+      ({ actedAtMs }) => actedAtMs !== null && isBetween({ fromMs: toMs, toMs: closing.toMs }, actedAtMs),
+    );
+    const isExplained = isLoadOver ? isFallingRate : faultStarts || loadChangesAt(toMs, run);
+    const shown = Number.isFinite(value) ? formatMetric("value", value) : "infinite";
+    const text = `The expression ${objective.metric} was ${shown} in the first scrape after ${at(toMs, run)}, where its window ends; it may have been so before.`;
+    found.add(isExplained ? "warning" : "failure", text, fixes.edge);
+  }
+}
+
+/** True if the stage of the load that starts at an instant does not keep the level at which the previous one ended. */
+function loadChangesAt(atMs: number, { spec, startAtMs }: WholeRun): boolean {
+  const levels = spec.arrival.levels ?? [];
+  let endMs = startAtMs;
+  return levels.some(({ ms, to }, index) => {
+    endMs += ms;
+    const next = levels[index + 1];
+    return endMs === atMs && next !== undefined && (next.from !== to || next.to !== to);
+  });
+}

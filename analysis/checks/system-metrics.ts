@@ -1,0 +1,40 @@
+import { parseMetric, runMetricsOf } from "../../schema/objectives/metrics.ts";
+import { systemOf } from "../../schema/systems/index.ts";
+import type { WholeRun } from "../measured-run.ts";
+import { notesOf, ownValue } from "../metrics/system-metrics.ts";
+import { formatMetric } from "../report/format.ts";
+import type { Check } from "./check.ts";
+import { reasons } from "./reasons.ts";
+
+/**
+ * Reads what the connector measured of its own accord, and warns where the system's definition expects more, or does not
+ * have the metric.
+ */
+export const ownMetricsCheck: Check<WholeRun> = (run, found) => {
+  const system = systemOf(run.experiment.network);
+  const { define, logs } = reasons["own-metrics"];
+  const names = [...new Set(run.workers.flatMap(({ result }) => Object.keys(result.own ?? {})))];
+  if (names.length === 0) return null;
+  for (const name of names.filter((one) => parseMetric(one, system)?.own === undefined)) {
+    const text = `the connector measured ${name}, which the definition of the system ${run.experiment.network.system} does not have.`;
+    found.warning(text, define);
+  }
+  const measured = Object.entries(runMetricsOf(system)).filter(
+    ([name, { merge }]) => merge !== undefined && names.includes(name),
+  );
+  for (const [name, { kind, expected }] of measured) {
+    const value = ownValue(name, run);
+    if (expected === undefined || value === undefined) continue;
+    if (typeof value === "string") {
+      found.warning(`${name} has no value: ${value}.`, logs);
+    } else if (value < expected.min) {
+      const less = `${name} is ${formatMetric(kind, value)}, less than ${formatMetric(kind, expected.min)}`;
+      found.warning([less, ...notesOf(name, run)].join(": "), expected.fix);
+    }
+  }
+  const texts = measured.flatMap(([name, { kind }]) => {
+    const value = run.metrics[name];
+    return value === undefined ? [] : [[`${name} ${formatMetric(kind, value)}`, ...notesOf(name, run)].join(": ")];
+  });
+  return texts.join("; ");
+};

@@ -1,0 +1,144 @@
+import type { Finding, MetricComparison } from "../../schema/results/comparison.ts";
+import { median } from "../metrics/numbers.ts";
+import type { Measure } from "./metrics.ts";
+import { holm, type Interval, rankTest, rankTestAfter, type Stratum, shiftInterval, shiftOf } from "./rank-test.ts";
+import { furtherRuns } from "./runs-needed.ts";
+
+/** One metric's values, one a run; Infinity where a run was worse than could be measured. */
+export interface Sample extends Measure {
+  readonly baseline: readonly number[];
+  readonly candidate: readonly number[];
+  /** The reason why it is shown without being judged. */
+  readonly onlyShown?: string | undefined;
+  /** The same values by the conditions of their runs: only those under the same ones are compared. */
+  readonly strata: readonly Stratum[];
+}
+
+/** Error rates that a comparison accepts. */
+export interface JudgeOptions {
+  /** Probability of calling any metric changed when none is, and of passing one that is worse by its threshold. */
+  readonly alpha: number;
+  /** 0 for no intervals, and then nothing passes. Other numbers are all the same; intervals once needed so many samples. */
+  readonly resamples: number;
+}
+
+export const defaultJudgeOptions: JudgeOptions = { alpha: 0.05, resamples: 4_000 };
+
+/** A sample with its tests, before the correction. */
+function tested(sample: Sample) {
+  const { better, scale, threshold, floor, onlyShown } = sample;
+  const sign = better === "lower" ? 1 : -1;
+  // On this scale a change is a shift, and a worsening a shift upwards.
+  const place = (value: number): number => sign * (scale === "relative" ? Math.log(Math.max(value, floor)) : value);
+  const margin = scale === "relative" ? sign * Math.log(1 + sign * threshold) : threshold;
+  const strata = sample.strata.map(({ first, second }) => ({ first: first.map(place), second: second.map(place) }));
+  const withoutTest = onlyShown === undefined ? settled(sample) : { finding: "shown" as const, why: onlyShown };
+  return { sample, strata, margin, withoutTest, test: rankTest(strata), shift: shiftOf(strata) };
+}
+type Tested = ReturnType<typeof tested>;
+
+/**
+ * Judges every metric. A metric is *worse* (or *better*) when its corrected p-value is at most alpha and its change
+ * reaches the threshold. It is *no worse* when the rank test rules out a change of the threshold. Everything else is
+ * *unclear*.
+ */
+export function judge(
+  samples: readonly Sample[],
+  options: JudgeOptions,
+): { metrics: MetricComparison[]; tests: number } {
+  const all = samples.map(tested);
+  const family = all.filter(isTest);
+  const corrected = holm(family.map(({ test }) => test.twoSided));
+  const metrics = all.map((one) =>
+    describe(one, corrected[family.indexOf(one)] ?? 1, { ...options, tests: Math.max(1, family.length) }),
+  );
+  return { metrics, tests: family.length };
+}
+
+/**
+ * False for a metric that cannot be found changed: one with the same value in every run, whatever the sides, so
+ * it need not be corrected for (Tarone, Biometrics 46, 1990).
+ */
+const isTest = ({ sample: { baseline, candidate }, withoutTest }: Tested): boolean =>
+  withoutTest === undefined && new Set([...baseline, ...candidate]).size > 1;
+
+/** Back to a share of the baseline, or to the metric's unit. */
+function changeOf({ better, scale }: Measure, shift: number): number {
+  const signed = better === "lower" ? shift : -shift;
+  return scale === "relative" ? Math.expm1(signed) : signed;
+}
+
+/** Things that must never go wrong, such as lost writes, are no matter of chance when all was well on one side. */
+function settled({ flawless, baseline, candidate }: Sample): { finding: Finding; why: string } | undefined {
+  if (flawless === undefined) {
+    return undefined;
+  }
+  if (candidate.every((value) => value === flawless)) {
+    return { finding: "no-worse", why: "nothing went wrong" };
+  }
+  return baseline.every((value) => value === flawless)
+    ? { finding: "worse", why: "the baseline had none, so no statistical test is needed" }
+    : undefined;
+}
+
+function describe(
+  one: Tested,
+  corrected: number,
+  options: JudgeOptions & { readonly tests: number },
+): MetricComparison {
+  const { sample, strata, withoutTest, test, shift } = one;
+  const { metric, kind, better, scale, threshold } = sample;
+  const interval = options.resamples === 0 ? null : shiftInterval(strata, options.alpha);
+  const finding = withoutTest?.finding ?? findingOf(one, corrected, interval, options.alpha);
+  const sign = better === "lower" ? 1 : -1;
+  return {
+    metric,
+    kind,
+    better,
+    finding,
+    ...(withoutTest === undefined ? {} : { why: withoutTest.why }),
+    baseline: spread(sample.baseline),
+    candidate: spread(sample.candidate),
+    difference: finite(shiftOf(sample.strata)),
+    scale,
+    change: finite(changeOf(sample, shift)),
+    interval: intervalOf(sample, interval),
+    threshold,
+    cliffs_delta: sign * ((2 * test.u) / test.pairs - 1) + 0,
+    p: test.twoSided,
+    p_corrected: corrected,
+    more_runs: finding === "unclear" ? furtherRuns(one, shift, options) : null,
+  };
+}
+
+function findingOf(
+  { strata, margin, shift }: Tested,
+  corrected: number,
+  interval: Interval | null,
+  alpha: number,
+): Finding {
+  if (corrected <= alpha && Math.abs(shift) >= margin) {
+    return shift > 0 ? "worse" : "better";
+  }
+  return interval !== null && rankTestAfter(strata, margin).less <= alpha ? "no-worse" : "unclear";
+}
+
+function intervalOf(sample: Sample, interval: Interval | null): MetricComparison["interval"] {
+  if (interval === null) {
+    return null;
+  }
+  const ends = [changeOf(sample, interval.low), changeOf(sample, interval.high)].sort((a, b) => a - b);
+  return { low: finite(ends[0]), high: finite(ends[1]) };
+}
+
+function spread(values: readonly number[]): MetricComparison["baseline"] {
+  return {
+    runs: values.length,
+    median: finite(median(values)),
+    min: finite(Math.min(...values)),
+    max: finite(Math.max(...values)),
+  };
+}
+
+const finite = (value: number | undefined): number | null =>
+  value !== undefined && Number.isFinite(value) ? value + 0 : null;

@@ -1,0 +1,118 @@
+import type { ViolationKind } from "../../checkers/checker.ts";
+import { checkersOf, strictViolationOf, violationKinds } from "../../checkers/index.ts";
+import { yamlText } from "../../schema/advice/fixes.ts";
+import type { Experiment } from "../../schema/experiment.ts";
+import { crossFieldProblems } from "../../schema/experiment-problems.ts";
+import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
+import { parseMetric } from "../../schema/objectives/metrics.ts";
+import type { Objective } from "../../schema/objectives/objectives.ts";
+import type { WrittenFault } from "../../schema/study/fault-choices.ts";
+import type { FaultSearchRange } from "../../schema/study/load.ts";
+import { systemOf } from "../../schema/systems/index.ts";
+import { fileName } from "./run-findings.ts";
+import { type Frame, seconds } from "./schedule.ts";
+
+/** An objective as an experiment has it. */
+type WrittenObjective = Readonly<Record<string, string | number>>;
+
+/** Returns the objective that a violation misses, as a user would write it. */
+function objectiveOf(
+  { metric, min, max }: Omit<ViolationKind, "description">,
+  experiment: Experiment,
+): WrittenObjective {
+  const unit = { duration: "ms", rate: "/s" }[String(parseMetric(metric, systemOf(experiment.network))?.kind)];
+  const written = (bound: number) => (unit === undefined ? bound : `${bound}${unit}`);
+  return { metric, ...(min !== undefined && { min: written(min) }), ...(max !== undefined && { max: written(max) }) };
+}
+
+const lateKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
+
+/** Without this objective, a run in which most requests fell into a fault would fail. */
+const anySuccessRatio: WrittenObjective = { metric: "success_ratio", min: 0 };
+
+/** The lowest `recover` that an experiment accepts. The search's default comes from a checker, and can be shorter. */
+const shortestRecoverMs = 5_000;
+
+/**
+ * The experiment in which faults are tried: with the objectives that faults alone may not make it miss. Times, rates and shares of
+ * successes are left out, since a fault slows every network.
+ */
+export function frameOf(experiment: Experiment, search?: Pick<FaultSearchRange, "choices" | "recover">): Frame {
+  const { arrival, phases } = experiment.workload;
+  const { choices = [], recover } = search ?? {};
+  const load =
+    "users" in arrival
+      ? { path: "workload.arrival.users", amount: arrival.users, unit: "" }
+      : "stages" in arrival
+        ? undefined
+        : { path: "workload.arrival.rate", amount: arrival.rate, unit: "/s" };
+  const kinds = choices.flatMap(({ fault, mayLast }) => (mayLast ? [fault.kind, ...lateKinds] : [fault.kind]));
+  return {
+    settings: {
+      ...(kinds.length > 0 && { prepareFor: yamlText([...new Set(kinds)]) }),
+      "workload.phases.warmup": seconds(Math.min(phases.warmup, 3_000)),
+      ...(experiment.actions.length > 0 && { actions: "[]" }),
+      observe: "{}",
+      stopOnViolation: "true",
+      ...(recover !== undefined && { recover: `${Math.max(recover, shortestRecoverMs) / 1000}s` }),
+      objectives: listText([...objectivesOf(experiment).map(writtenObjective), anySuccessRatio]),
+    },
+    ...(load && { load }),
+    ...waivers(experiment),
+    ...fewerMembers(experiment),
+  };
+}
+
+/** Some properties need a certain fault. Runs that try other faults waive them, or none of these runs would count. */
+function waivers({ network, waive = [] }: Experiment): Pick<Frame, "waive"> {
+  const system = systemOf(network);
+  const waivedWith = (faults: readonly WrittenFault[]) =>
+    checkersOf(system).flatMap((checker) => checker.waivedInSearch?.(system, faults) ?? []);
+  return waivedWith([]).length === 0 ? {} : { waive: (faults) => [...new Set([...waive, ...waivedWith(faults)])] };
+}
+
+/** With fewer, the others are no majority while one is away. */
+const leastMembers = 3;
+
+/** The smaller network, where a field says how many members there are and nothing else in the experiment needs them all. */
+function fewerMembers(experiment: Experiment): Pick<Frame, "smaller"> {
+  const { network } = experiment;
+  const { members, validators } = systemOf(network);
+  if (validators?.twins.length) return {}; // With fewer members, the twins would have a larger share of the weight.
+  const all = members(network);
+  const withLeast = (field: string) => ({ ...network, [field]: leastMembers });
+  const setsMembers = ([field, value]: [string, unknown]) =>
+    value === all && members(withLeast(field)) === leastMembers;
+  const field = Object.entries(network).find(setsMembers)?.[0];
+  if (field === undefined || all <= leastMembers) return {};
+  const smaller = { ...experiment, network: withLeast(field) } as Experiment;
+  const needsAll = crossFieldProblems(smaller).some(({ path }) => !/^(faults|actions|objectives)/.test(path)); // others come
+  return needsAll ? {} : { smaller: { path: `network.${field}`, experiment: smaller, members: leastMembers } };
+}
+
+const listText = (items: readonly WrittenObjective[]): string =>
+  items.length === 0 ? "[]" : items.map((item) => `- ${yamlText(item)}\n`).join("");
+
+function objectivesOf(experiment: Experiment): Objective[] {
+  const isStrict = (metric: string): boolean =>
+    strictViolationOf(metric, checkersOf(systemOf(experiment.network))) !== undefined;
+  return experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || isStrict(metric));
+}
+
+/** Bounds of counts and values are written as they are resolved. */
+function writtenObjective({ metric, min, max, ...source }: Objective): WrittenObjective {
+  const { promql, log, during } = source as Readonly<Record<string, string | undefined>>;
+  const judged =
+    promql !== undefined ? { promql, ...(during && { during }) } : log !== undefined ? { log } : { metric };
+  return { ...judged, ...(min === undefined ? {} : { min }), ...(max === undefined ? {} : { max }) };
+}
+
+/** Returns the objectives of the experiment that reproduces a finding: the one that it misses, if the finding has a metric. */
+export function objectivesFor(what: string, experiment: Experiment): string {
+  const kinds = violationKinds(checkersOf(systemOf(experiment.network)));
+  const kind = what === "crash" ? { metric: "restarts", max: 0 } : kinds.get(what);
+  const name = fileName(kind?.metric ?? what);
+  const own = objectivesOf(experiment).filter(({ metric }) => fileName(metric) === name);
+  if (own.length > 0 || kind?.metric === undefined) return listText(own.map(writtenObjective));
+  return listText([objectiveOf({ ...kind, metric: kind.metric }, experiment)]);
+}

@@ -1,0 +1,60 @@
+import { type Seen, survived, tookEffect } from "../../schema/study/fault-search.ts";
+import type { StudyRecord } from "../../schema/study/record.ts";
+import { formatRatio } from "../report/format.ts";
+
+/** A kind of fault with its target, and the results of its runs. */
+export interface TriedFault {
+  readonly name: string;
+  /** The number of times that the fault took effect in runs that are conclusive or have a finding. */
+  readonly acted: number;
+  /** The number of runs with the fault that the network survived. */
+  readonly survived: number;
+  /** The number of runs with the fault that had a finding. */
+  readonly broke: number;
+}
+
+const nameOf = ({ kind, whom }: Seen["faults"][number]): string => `${kind} ${whom}`;
+
+/** Lists all faults of a search, the most frequent first. */
+export function triedFaults({ runs }: Pick<StudyRecord, "runs">): TriedFault[] {
+  const results = runs.flatMap(({ seen }) => seen ?? []);
+  const names = new Set(results.flatMap(({ faults }) => faults.map(nameOf)));
+  const tried = [...names].map((name) => {
+    const own = results.filter(({ faults }) => faults.some((fault) => nameOf(fault) === name && tookEffect(fault)));
+    return {
+      name,
+      acted: own.flatMap(actedIn).filter((fault) => nameOf(fault) === name).length,
+      survived: own.filter(survived).length,
+      broke: own.filter(({ broken }) => broken.length > 0).length,
+    };
+  });
+  return tried.sort((a, b) => b.acted - a.acted);
+}
+
+/** Counts pairs of faults in a row by their kinds: `kill, pause`. */
+export function triedPairs({ runs }: Pick<StudyRecord, "runs">): ReadonlyMap<string, number> {
+  const pairs = new Map<string, number>();
+  for (const { seen } of runs) {
+    const acted = actedIn(seen).toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
+    acted.slice(1).forEach(({ kind }, index) => {
+      const pair = `${acted[index]?.kind}, ${kind}`;
+      pairs.set(pair, (pairs.get(pair) ?? 0) + 1);
+    });
+  }
+  return pairs;
+}
+
+const actedIn = (seen: Seen | undefined) =>
+  seen !== undefined && (seen.tells || seen.broken.length > 0) ? seen.faults.filter(tookEffect) : [];
+
+/**
+ * Returns the upper 95 % bound of the share of runs that fail, if none of `runs` did. A run is one trial, because its faults share the
+ * state of the network and the checks after the load.
+ */
+export const ruledOut = (runs: number): number => 1 - 0.05 ** (1 / runs);
+
+/** Returns `failure in over 3 % of runs`. The bound is valid only for a fault without a failed run. */
+export const ruledOutText = (fault: TriedFault): string =>
+  fault.survived === 0 || fault.broke > 0
+    ? "nothing"
+    : `failure in over ${formatRatio(ruledOut(fault.survived), 0)} of runs`;

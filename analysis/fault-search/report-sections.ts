@@ -1,0 +1,69 @@
+import type { Summary } from "../../schema/results/summary.ts";
+import { survived } from "../../schema/study/fault-search.ts";
+import type { Found, StudyRecord } from "../../schema/study/record.ts";
+import { plural } from "../report/format.ts";
+import type { Section } from "../report/html/document.ts";
+import { type Html, html, matrix, nothing, table } from "../report/html/markup.ts";
+import { ruledOutText, triedFaults, triedPairs } from "./coverage.ts";
+import { confidenceText, inconclusiveText, shareText, wordsOf } from "./text.ts";
+import { timeline } from "./timeline.ts";
+
+/**
+ * The parts of a study's page that a search for faults has: what it found, and what it tried.
+ *
+ * @param summaries Of the runs that findings name, as far as they are still there
+ */
+export function searchSections(
+  record: StudyRecord,
+  summaries: ReadonlyMap<string, Summary>,
+  linkTo: (run: string) => string,
+): Section[] {
+  const { found = [] } = record;
+  const finding = (one: Found): Html => {
+    const summary = summaries.get(one.run);
+    return html`<h3>${wordsOf(one.what)}</h3>
+<p>${shareText(one)}: ${one.faults}. ${one.text}. <a href="${linkTo(one.run)}">Its clearest run</a>. <code>orrery run ${one.file}</code> reproduces it.</p>
+${summary === undefined ? nothing : timeline(summary, `timeline-${one.what}`)}`;
+  };
+  const pairs = triedPairs(record);
+  const kinds = [...new Set([...pairs.keys()].flatMap((pair) => pair.split(", ")))].sort();
+  const most = Math.max(...pairs.values());
+  return [
+    {
+      id: "found",
+      title: "Found",
+      content: found.length === 0 ? html`<p>No finding.</p>` : html`${found.map(finding)}`,
+    },
+    {
+      id: "tried",
+      title: "Tried",
+      content: html`${table(
+        `How often each fault took effect in conclusive runs. ${confidenceText}`,
+        ["fault", "injected:", "runs survived:", "runs with a finding:", "ruled out"],
+        triedFaults(record).map((fault) => [fault.name, fault.acted, fault.survived, fault.broke, ruledOutText(fault)]),
+      )}
+${
+  kinds.length === 0
+    ? nothing
+    : matrix("How often a fault (column) directly followed another (row)", "first", kinds, (first, second) => {
+        const count = pairs.get(`${first}, ${second}`);
+        return count === undefined ? undefined : { text: String(count), share: count / most };
+      })
+}`,
+    },
+    {
+      id: "runs",
+      title: "Runs",
+      content: table(
+        `${plural(record.runs.length, "run")} in chronological order`,
+        ["run", "faults:", "broke"],
+        record.runs.map((one) => [
+          html`<a href="${linkTo(one.run)}">${one.run}</a>`,
+          one.seen?.faults.length ?? 0,
+          one.seen?.broken.map(({ what }) => wordsOf(what)).join(", ") ||
+            (survived(one.seen) ? "nothing" : inconclusiveText(one)),
+        ]),
+      ),
+    },
+  ];
+}

@@ -1,0 +1,99 @@
+import { allCheckers, violationKinds } from "../../checkers/index.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import { isOnLinks } from "../../schema/links/link-set.ts";
+import type { PropertyResult, Summary } from "../../schema/results/summary.ts";
+import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
+import type { Broken, Seen } from "../../schema/study/fault-search.ts";
+import { Findings } from "../checks/check.ts";
+import { faultsCheck } from "../checks/faults.ts";
+import { wasShortOfCpu } from "../checks/machine.ts";
+import type { WholeRun } from "../measured-run.ts";
+import { unexpectedExits } from "../metrics/pod-changes.ts";
+import { isCountExceeded } from "../objectives.ts";
+import { meantText } from "../report/format.ts";
+import type { Analysis } from "../summary.ts";
+
+/** These checks invalidate single faults, not the whole run. */
+const faultChecks = ["faults", "links"];
+/** A CPU shortage in this time before a crash may have caused the crash. */
+const beforeCrashMs = 10_000;
+
+/** Derives the findings of a run from the results that decided its verdict, and lists what its faults did. */
+export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">): Seen {
+  if (whole === null) return { tells: false, broken: [], faults: [] };
+  const since = (atMs: number | null): number | null => (atMs === null ? null : Math.round(atMs - whole.measureFromMs));
+  const isComplete = whole.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));
+  const broken = [...violations(summary), ...crashes(summary, whole), ...(isComplete ? missed(summary) : [])];
+  // A missed objective that is not a finding, such as a crash on a busy machine, is no evidence for the network either.
+  const isUnexplained = broken.length === 0 && summary.objectives.some(({ met }) => !met);
+  const isValid = summary.reasons.every(({ check }) => faultChecks.includes(check));
+  const notChecked = summary.properties?.filter(({ state }) => state === "not-checked").map(({ name }) => name) ?? [];
+  return {
+    tells: isComplete && isValid && !isUnexplained && summary.properties?.every(isDecided) === true,
+    broken,
+    ...(notChecked.length > 0 && { notChecked }),
+    faults: summary.faults.map((fault) => ({
+      kind: fault.kind,
+      whom: meantText(fault),
+      ...(fault.members.length > 0 && { pods: fault.members.map(({ pod }) => pod) }),
+      atMs: fault.applied ? since(fault.actedAtMs) : null,
+      ...(fault.applied && isDoubted(fault, summary, whole) && { isUnproved: true }),
+      backMs: since(endOfFault(fault)),
+      ...(faultTraits[fault.kind].isReplaced && fault.forMs !== undefined && { downMs: fault.forMs }),
+      leaderMs: fault.leaderAfter === fault.leaderBefore ? null : since(fault.leaderAfterAtMs),
+    })),
+  };
+}
+
+/** Returns false if the run lacks the evidence for a property that a run of the search could have had. */
+function isDecided({ state, waived, checker }: PropertyResult): boolean {
+  if (state !== "not-checked") return state !== "unknown";
+  return (
+    waived === true || !allCheckers().some(({ name, isRequiredBySearch }) => name === checker && isRequiredBySearch)
+  );
+}
+
+/** Returns true if a validity check doubts a fault. The measurements of links are judged for all link faults together. */
+function isDoubted(fault: FaultEvidence, { checks }: Summary, { spec, conductor }: WholeRun): boolean {
+  if (isOnLinks(fault) && checks.some(({ check, outcome }) => check === "links" && outcome === "failed")) return true;
+  const found = new Findings();
+  const planned = spec.faults.filter(({ index }) => index === fault.index);
+  faultsCheck({ spec: { ...spec, faults: planned }, conductor }, found);
+  return found.all.some(({ severity }) => severity === "failure");
+}
+
+/** Returns one finding for each kind of violation that a checker reported and that no objective or waiver allows. */
+export function violations({ checkers = [] }: Summary): Broken[] {
+  const all = checkers.flatMap((checker) => checker.violations).filter(({ allowed }) => !allowed);
+  const firsts = all.filter(({ kind }, position) => all.findIndex((one) => one.kind === kind) === position);
+  return firsts.map(({ kind, at_ms, text }) => ({ what: kind, atMs: at_ms, text }));
+}
+
+/** Returns a finding if more members crashed with enough CPU than the experiment allows. */
+function crashes({ objectives }: Summary, whole: WholeRun): Broken[] {
+  const exits = unexpectedExits(whole).filter(({ atMs }) => !wasShortOfCpu(whole, atMs - beforeCrashMs, atMs));
+  const isExceeded = objectives.some(({ metric, max = Infinity }) => metric === "restarts" && exits.length > max);
+  const [first] = exits;
+  if (!isExceeded || first === undefined) return [];
+  return [{ what: "crash", atMs: Math.round(first.atMs - whole.measureFromMs), text: `${first.pod}: ${first.what}` }];
+}
+
+/** Lists the written objectives that a valid run missed. On a busy machine, only counts above their limit are findings. */
+function missed(summary: Summary): Broken[] {
+  const { verdict, objectives, warnings } = summary;
+  if (verdict !== "fail") return [];
+  const isBusy = warnings.some(({ machine }) => machine);
+  const reported = ["restarts", ...violations(summary).map(({ what }) => violationKinds().get(what)?.metric)];
+  return objectives
+    .filter(({ met, value, implied, metric }) => !met && value !== null && !implied && !reported.includes(metric))
+    .filter((objective) => !isBusy || isCountExceeded(objective))
+    .map(({ metric, reason = "" }) => ({ what: fileName(metric), atMs: null, text: `${metric}: ${reason}` }));
+}
+
+/** `max(notes_to_copy)` becomes `max-notes-to-copy`. */
+export const fileName = (metric: string): string =>
+  metric
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, "-")
+    .replaceAll(/^-|-$/g, "")
+    .slice(0, 40);

@@ -1,0 +1,52 @@
+import { survived } from "../../schema/study/fault-search.ts";
+import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import { plural } from "../report/format.ts";
+import { ruledOutText, triedFaults, triedPairs } from "./coverage.ts";
+
+export const confidenceText = "Failure rates are ruled out with 95 % confidence; each run is one trial.";
+
+/** `lost-writes` becomes `Lost writes`. */
+export const wordsOf = (what: string): string => (what.charAt(0).toUpperCase() + what.slice(1)).replaceAll("-", " ");
+
+/** The result of a search for faults in a sentence. */
+export function searchLead(record: StudyRecord): string {
+  const { found = [], runs } = record;
+  const tried = triedFaults(record);
+  const acted = tried.reduce((sum, fault) => sum + fault.acted, 0);
+  const inconclusive = runs.filter(({ seen }) => seen?.tells !== true && (seen?.broken.length ?? 0) === 0).length;
+  const invalid = inconclusive === 0 ? "" : `; ${inconclusive} inconclusive`;
+  const effort = `${plural(acted, "fault")} in ${plural(runs.length, "run")}${invalid}`;
+  if (found.length > 0) return `${found.map(({ what }) => wordsOf(what)).join(", ")}: ${effort}.`;
+  const [first, ...others] = runs.map(({ seen }) => seen).filter(survived);
+  if (first === undefined)
+    return `No result: no fault took effect in a conclusive run (${plural(runs.length, "run")}${invalid}).`;
+  const unchecked = first.notChecked?.filter((name) => others.every((seen) => seen?.notChecked?.includes(name))) ?? [];
+  const omitted = record.omittedFaults ? ` Not supported by the cluster: ${record.omittedFaults.join(", ")}.` : "";
+  return `Nothing broke it: ${effort}.${unchecked.length === 0 ? "" : ` Not checked: ${unchecked.join(", ")}.`}${omitted}`;
+}
+
+/** Explains why a run without a finding is no evidence for the network. */
+export function inconclusiveText({ seen, against, objectives }: StudyRun): string {
+  if (seen?.tells === true) return seen.faults.length === 0 ? "held without faults" : "no fault took effect";
+  const missed = objectives.filter(({ met }) => !met).map(({ metric }) => `${metric} missed`);
+  const unchecked = seen?.notChecked?.map((name) => `${name} not checked`) ?? [];
+  return `inconclusive (${[...against, ...missed, ...unchecked].join(", ") || "incomplete evidence"})`;
+}
+
+/** `in 7 of 8 runs` */
+export const shareText = ({ broke, of }: Pick<Found, "broke" | "of">): string => `in ${broke} of ${plural(of, "run")}`;
+
+/** The findings of a search for faults as text for a terminal; without any, the faults that it tried. */
+export function searchText(record: StudyRecord): string {
+  const { found = [] } = record;
+  const findings = found.flatMap((one) => [
+    `  ${wordsOf(one.what)} ${shareText(one)}: ${one.faults}`,
+    `    ${one.text}`,
+    `    orrery run ${one.file}`,
+  ]);
+  const tried = triedFaults(record).map(
+    (fault) => `  ${fault.name}: injected ${plural(fault.acted, "time")}; ruled out: ${ruledOutText(fault)}`,
+  );
+  const pairs = `${plural(triedPairs(record).size, "pair")} of fault kinds ran in sequence. ${confidenceText}`;
+  return [searchLead(record), "", ...(found.length > 0 ? findings : [...tried, "", pairs])].join("\n");
+}

@@ -1,0 +1,114 @@
+import { failoverNeeds } from "../../schema/objectives/sample-requirements.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
+import type { Stretch } from "../../schema/workload/schedule.ts";
+import { eachOperation } from "../results/events.ts";
+import type { WorkerData } from "../results/read.ts";
+import { type Failover, failoverOf, openAt, unknownFailover, type Write } from "./failover.ts";
+import { type Halt, waitsOf } from "./halt.ts";
+import { joined, longestGap, Numbers } from "./numbers.ts";
+import type { Rows } from "./rows.ts";
+
+/** The network while a fault lasted, and after its end. */
+export type FaultEffect = NonNullable<Summary["faults"][number]["meanwhile"]>;
+
+/**
+ * Effect of each fault, by its position; null for one that never acted, or of which no end was seen.
+ *
+ * @param writes Writes by which failover is judged, in order of intended time.
+ */
+export function faultEffects(
+  faults: readonly FaultEvidence[],
+  writes: Rows<Write>,
+  workers: readonly WorkerData[],
+  failovers: readonly Failover[],
+): (FaultEffect | null)[] {
+  const acts = faults.flatMap(({ actedAtMs }) => actedAtMs ?? []).sort((a, b) => a - b);
+  const spans = faults.map((fault) => {
+    const toMs = endOfFault(fault);
+    // A request is answered within milliseconds, and the change that it asks for follows.
+    const afterMs = fault.answers === undefined ? 0 : failoverNeeds.onsetMs;
+    return fault.actedAtMs === null || toMs === null ? null : { fromMs: fault.actedAtMs, toMs: toMs + afterMs };
+  });
+  const known = spans.filter((span) => span !== null);
+  if (known.length === 0) return spans.map(() => null);
+  const periods = periodsOf(workers, known);
+  const open = openAt(writes);
+  const waits = waitsOf(writes);
+  return spans.map((span, position) => {
+    if (span === null) return null;
+    const { fromMs, toMs } = span;
+    const thresholdMs = failovers[position]?.thresholdMs ?? null;
+    const nextMs = acts.find((atMs) => atMs > toMs) ?? Number.POSITIVE_INFINITY;
+    const isWatched = thresholdMs !== null && (writes.at(-1)?.intendedMs ?? 0) > toMs;
+    const recovery = isWatched ? failoverOf(open(toMs), toMs, nextMs, thresholdMs) : unknownFailover;
+    return {
+      lasted_ms: toMs - fromMs,
+      ...meanwhile(periods, waits, span),
+      recovery: { state: recovery.state, ms: recovery.failoverMs },
+    };
+  });
+}
+
+/** Operations from one beginning or end of a fault to the next. */
+interface Period extends Stretch {
+  due: number;
+  failed: number;
+  /** Times of the first and the last success, and of all where a fault lasts. */
+  firstMs: number;
+  lastMs: number;
+  readonly answered: Numbers | undefined;
+}
+
+/**
+ * Counts the operations during a fault, and finds the longest gap that overlaps the fault.
+ *
+ * @param waits Periods without an acknowledged write. They are gaps even if reads succeeded.
+ */
+function meanwhile(periods: readonly Period[], waits: readonly Halt[], { fromMs, toMs }: Stretch) {
+  const during = periods.filter((period) => period.fromMs >= fromMs && period.toMs <= toMs);
+  const before = Math.max(...periods.filter((period) => period.toMs <= fromMs).map(({ lastMs }) => lastMs));
+  const after = Math.min(...periods.filter((period) => period.fromMs >= toMs).map(({ firstMs }) => firstMs));
+  const ends = new Float64Array([before, after].filter(Number.isFinite));
+  const silentMs = longestGap(joined([ends, ...during.flatMap(({ answered }) => answered?.all ?? [])]));
+  const overlapping = waits.filter((wait) => wait.fromMs < toMs && wait.fromMs + wait.forMs > fromMs);
+  return {
+    operations: during.reduce((sum, { due }) => sum + due, 0),
+    failed: during.reduce((sum, { failed }) => sum + failed, 0),
+    gap_ms: overlapping.reduce((longest, { forMs }) => Math.max(longest, forMs), silentMs),
+  };
+}
+
+/** Counts all operations in one pass, however many faults there are. */
+function periodsOf(workers: readonly WorkerData[], faults: readonly Stretch[]): Period[] {
+  const earliest = Number.NEGATIVE_INFINITY;
+  const latest = Number.POSITIVE_INFINITY;
+  const bounds = [...new Set(faults.flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].sort((a, b) => a - b);
+  const periods = [earliest, ...bounds].map((fromMs, place): Period => {
+    const isFaulty = faults.some((fault) => fault.fromMs <= fromMs && fromMs < fault.toMs);
+    const answered = isFaulty ? new Numbers() : undefined;
+    return { fromMs, toMs: bounds[place] ?? latest, due: 0, failed: 0, firstMs: latest, lastMs: earliest, answered };
+  });
+  let place = 0; // logs are nearly in order of time, so the period is this one or near it
+  const periodAt = (atMs: number): Period => {
+    while (place < bounds.length && atMs >= (bounds[place] ?? latest)) place += 1;
+    while (place > 0 && atMs < (bounds[place - 1] ?? earliest)) place -= 1;
+    return periods[place] as Period;
+  };
+  const answeredAt = (atMs: number): void => {
+    const period = periodAt(atMs);
+    if (atMs < period.firstMs) period.firstMs = atMs;
+    if (atMs > period.lastMs) period.lastMs = atMs;
+    period.answered?.push(atMs);
+  };
+  let endMs = earliest;
+  eachOperation(workers, ({ intendedMs, completedMs, ok }) => {
+    const period = periodAt(intendedMs);
+    period.due += 1;
+    if (ok) answeredAt(completedMs);
+    else period.failed += 1;
+    if (completedMs > endMs) endMs = completedMs;
+  });
+  answeredAt(endMs); // where nothing succeeded any more, the gap lasts until the last was given up
+  return periods;
+}

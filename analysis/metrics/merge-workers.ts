@@ -1,0 +1,123 @@
+import type { Histogram } from "hdr-histogram-js";
+import type { Baseline } from "../../schema/results/comparison.ts";
+import { type FailureGroup, mergeFailures } from "../../schema/results/failures.ts";
+import type { OperationResult } from "../../schema/results/run-files.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
+import type { Segment } from "../../schema/workload/schedule.ts";
+import type { WorkerData } from "../results/read.ts";
+import { mergeHistograms, percentilesMs } from "./histogram.ts";
+
+/** Counters of an operation over workers; of the measure phase. */
+export interface OperationTotals {
+  readonly offered: number;
+  readonly sent: number;
+  readonly succeeded: number;
+  readonly failed: number;
+  readonly dropped: number;
+  readonly errorsByCode: Readonly<Record<string, number>>;
+  /** The largest group first; empty for older results. */
+  readonly failures: readonly FailureGroup[];
+  /** All answers, and those that succeeded. */
+  readonly latency: Histogram;
+  readonly successLatency: Histogram;
+  readonly serviceTime: Histogram;
+  /** From the intended time to states that only this system has, by name; successes only. */
+  readonly times: Readonly<Record<string, Histogram>>;
+}
+
+const sum = (values: Iterable<number>): number => {
+  let total = 0;
+  for (const value of values) {
+    total += value;
+  }
+  return total;
+};
+
+/** Answered badly: all error codes together. */
+export const failedOf = (operation: OperationResult): number => sum(Object.values(operation.errors));
+
+/** Totals of every operation any worker knows, in the order of first appearance. */
+export function operationTotals(workers: readonly WorkerData[]): Map<string, OperationTotals> {
+  const names = new Set(workers.flatMap((worker) => Object.keys(worker.result.operations)));
+  const totals = new Map<string, OperationTotals>();
+  for (const name of names) {
+    const parts = workers.flatMap((worker) => worker.result.operations[name] ?? []);
+    const timeNames = [...new Set(parts.flatMap((part) => Object.keys(part.times ?? {})))];
+    const errorsByCode: Record<string, number> = {};
+    for (const [code, count] of parts.flatMap((part) => Object.entries(part.errors))) {
+      errorsByCode[code] = (errorsByCode[code] ?? 0) + count;
+    }
+    totals.set(name, {
+      offered: sum(parts.map((part) => part.offered)),
+      sent: sum(parts.map((part) => part.sent)),
+      succeeded: sum(parts.map((part) => part.succeeded)),
+      failed: sum(parts.map(failedOf)),
+      dropped: sum(parts.map((part) => part.dropped)),
+      errorsByCode,
+      failures: mergeFailures(parts.flatMap((part) => part.failures ?? [])),
+      latency: mergeHistograms(parts.map((part) => part.latency)),
+      successLatency: mergeHistograms(parts.map((part) => part.successLatency)),
+      serviceTime: mergeHistograms(parts.map((part) => part.serviceTime)),
+      times: Object.fromEntries(
+        timeNames.map((time) => [time, mergeHistograms(parts.flatMap((part) => part.times?.[time] ?? []))]),
+      ),
+    });
+  }
+  return totals;
+}
+
+/** All workers and operations over one stretch of the run. */
+export type TimePoint = Baseline["timeline"][number];
+
+type Interval = OperationResult["intervals"][number];
+const intervalMs = 1000;
+
+/**
+ * Intervals of all workers as one time series. Runs of more than `maxPoints` seconds are put together in stretches of
+ * several seconds, by merging histograms, so that each percentile stays one of all its operations.
+ */
+export function timeline(
+  workers: readonly Pick<WorkerData, "result">[],
+  warmupMs: number,
+  maxPoints = 600,
+): TimePoint[] {
+  const intervals = intervalsOf(workers);
+  const lastMs = intervals.reduce((last, interval) => Math.max(last, interval.atMs), 0);
+  const widthMs = intervalMs * Math.max(1, Math.ceil((lastMs / intervalMs + 1) / maxPoints));
+  return [...Map.groupBy(intervals, ({ atMs }) => Math.floor(atMs / widthMs))]
+    .sort(([a], [b]) => a - b)
+    .map(([bucket, parts]) => pointOf(parts, bucket * widthMs - warmupMs));
+}
+
+/** The same for each level of a load that changes over time; the whole seconds in it. */
+export function byLevel(spec: RunSpec, workers: readonly WorkerData[]): (readonly [Segment, TimePoint])[] {
+  const intervals = intervalsOf(workers);
+  const { levels = [] } = spec.arrival;
+  const { warmupMs, measureMs } = spec.phases;
+  let endMs = 0;
+  return levels.flatMap((level) => {
+    const fromMs = endMs;
+    endMs = Math.min(fromMs + level.ms, warmupMs + measureMs);
+    const parts = intervals.filter(({ atMs }) => atMs >= fromMs && atMs + intervalMs <= endMs);
+    return fromMs < warmupMs || parts.length === 0 ? [] : [[level, pointOf(parts, fromMs - warmupMs)] as const];
+  });
+}
+
+const intervalsOf = (workers: readonly Pick<WorkerData, "result">[]): Interval[] =>
+  workers.flatMap(({ result }) => Object.values(result.operations).flatMap(({ intervals }) => intervals));
+
+function pointOf(parts: readonly Interval[], startMs: number): TimePoint {
+  const coveredMs = new Set(parts.map((part) => part.atMs)).size * intervalMs;
+  const perSecond = (count: number): number => (count * 1000) / coveredMs;
+  const failed = sum(parts.map((part) => part.failed));
+  const percentiles = percentilesMs(mergeHistograms(parts.map((part) => part.latency)));
+  return {
+    startMs,
+    widthMs: coveredMs,
+    offeredRate: perSecond(sum(parts.map((part) => part.offered))),
+    achievedRate: perSecond(sum(parts.map((part) => part.completed)) - failed),
+    failedRate: perSecond(failed),
+    p50Ms: percentiles?.p50 ?? null,
+    p99Ms: percentiles?.p99 ?? null,
+  };
+}

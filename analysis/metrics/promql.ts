@@ -1,0 +1,140 @@
+import type { Objective } from "../../schema/objectives/objectives.ts";
+import { traitsOf } from "../../schema/observe/promql.ts";
+import { type Evaluation, evaluationMs, type MetricsFile, membersRead } from "../../schema/results/telemetry-files.ts";
+import type { Stretch } from "../../schema/workload/schedule.ts";
+import type { MeasuredRun } from "../measured-run.ts";
+import { isWithin, stagesCalled } from "./measured-operations.ts";
+import { sorted } from "./numbers.ts";
+
+type Run = Pick<MeasuredRun, "spec" | "conductor" | "startAtMs" | "observed" | "objectives">;
+
+/** Two scrapes that are farther apart than this have a missed one between them. */
+export const longestScrapeGapMs = 1.5 * evaluationMs;
+
+/** The time at which the last driver was done. */
+export const endOfRun = ({ conductor, startAtMs }: Run): number =>
+  Math.max(startAtMs, ...conductor.workers.flatMap(({ doneAtMs }) => doneAtMs ?? []));
+
+/** The time that an objective on an expression judges. */
+export function timeJudged({ stage, during }: Objective, run: Run): Stretch[] {
+  const { warmupMs, measureMs } = run.spec.phases;
+  const measureAtMs = run.startAtMs + warmupMs;
+  if (stage !== undefined) return stagesCalled(stage, run);
+  if (during !== "run") return [{ fromMs: measureAtMs, toMs: measureAtMs + measureMs }];
+  const toMs = run.observed?.evaluations === undefined ? Number.POSITIVE_INFINITY : endOfRun(run);
+  return [{ fromMs: run.startAtMs, toMs }];
+}
+
+export const evaluationOf = ({ promql }: Objective, { observed }: Run): Evaluation | undefined =>
+  observed?.evaluations?.find(({ expression }) => expression === promql);
+
+/**
+ * A window of an objective, translated to evaluation times. An evaluation sees the latest scrape of each member, which is up
+ * to one scrape interval old. `judged` and `closing` include both of their ends.
+ */
+export interface ScrapeWindow extends Stretch {
+  /** The evaluations that see scrapes from inside the window only. */
+  readonly judged: Stretch;
+  /** The evaluations that see the first scrapes after the window, which show its last moments and some time after them. */
+  readonly closing: Stretch;
+}
+
+export function scrapeWindows(objective: Objective, run: Run, { inputs, stepMs }: Evaluation): ScrapeWindow[] {
+  const members = inputs.flatMap((input) => input.members);
+  /** Returns the first evaluation time at which every member that answers has been scraped since an instant. */
+  const refreshedAfter = (edgeMs: number): number => {
+    const firsts = members
+      .flatMap(({ scrapes }) => scrapes.find((atMs) => atMs >= edgeMs) ?? [])
+      .filter((atMs) => atMs < edgeMs + longestScrapeGapMs);
+    const hasAll = firsts.length > 0 && firsts.length === members.length;
+    const atMs = Math.max(...firsts, ...(hasAll ? [] : [edgeMs + evaluationMs]));
+    return run.startAtMs + Math.ceil((atMs - run.startAtMs) / stepMs) * stepMs;
+  };
+  return timeJudged(objective, run).map(({ fromMs, toMs }) => {
+    const openedMs = refreshedAfter(fromMs);
+    // A window that is shorter than the scrape interval is judged by the first scrapes after its start.
+    const judged = { fromMs: openedMs, toMs: Math.max(openedMs, toMs) };
+    return { fromMs, toMs, judged, closing: { fromMs: judged.toMs + 1, toMs: refreshedAfter(toMs + 1) } };
+  });
+}
+
+export const isBetween = ({ fromMs, toMs }: Stretch, atMs: number): boolean => atMs >= fromMs && atMs <= toMs;
+
+export const violates = ({ min, max }: Objective, value: number): boolean =>
+  (min !== undefined && value < min) || (max !== undefined && value > max);
+
+/** NaN proves nothing, and neither does an infinite value on the allowed side, which comes from a division by zero. */
+export const isUsable = (objective: Objective, value: number): boolean =>
+  Number.isFinite(value) || violates(objective, value);
+
+/** The usable values of all series at some evaluation times. */
+export const valuesBetween = (objective: Objective, { series }: Evaluation, times: Stretch): number[] =>
+  series
+    .flatMap(({ points }) => points.filter(([atMs]) => isBetween(times, atMs)).map(([, value]) => numberOf(value)))
+    .filter((value) => isUsable(objective, value));
+
+/**
+ * True for an upper bound on counters that no member ever exported. Client libraries create a counter with its first event,
+ * so it counts as 0, unless a similar name suggests a typing error.
+ */
+export function isUnusedCounter({ promql = "", min }: Objective, { inputs }: Evaluation): boolean {
+  const { countsEvents, handlesAbsence } = traitsOf(promql);
+  const isUnused = ({ members, others, similarNames = [] }: Evaluation["inputs"][number]) =>
+    members.length > 0 && others.length + similarNames.length === 0 && members.every(({ samples }) => !samples.length);
+  return countsEvents && !handlesAbsence && min === undefined && inputs.length > 0 && inputs.every(isUnused);
+}
+
+/** The values that an objective on an expression judges, of all its series. */
+export function valuesJudged(objective: Objective, run: Run): number[] {
+  const evaluation = evaluationOf(objective, run);
+  if (evaluation === undefined) {
+    // Older results have no scrape times.
+    const time = timeJudged(objective, run);
+    return seriesOf(objective.promql, run.observed).flatMap(({ points }) =>
+      points.filter(([atMs]) => isWithin(time, atMs)).map(([, value]) => numberOf(value)),
+    );
+  }
+  if (isUnusedCounter(objective, evaluation)) return [0];
+  const { countsEvents } = traitsOf(evaluation.expression);
+  const loadEndMs = run.startAtMs + run.spec.phases.warmupMs + run.spec.phases.measureMs;
+  return scrapeWindows(objective, run, evaluation).flatMap(({ toMs, judged, closing }) => {
+    // No operation or fault starts after the load, so events that the next scrape reveals belong to the load.
+    const late = countsEvents && toMs >= loadEndMs ? valuesBetween(objective, evaluation, closing) : [];
+    const { max = Number.POSITIVE_INFINITY } = objective;
+    return [...valuesBetween(objective, evaluation, judged), ...late.filter((value) => value > max)];
+  });
+}
+
+/** The value that is farthest from what an objective allows; undefined without any. */
+export function worstValue(objective: Objective, run: Run): number | undefined {
+  const values = sorted(valuesJudged(objective, run));
+  const lowest = values.at(0);
+  const highest = values.at(-1);
+  if (lowest === undefined || highest === undefined) return undefined;
+  const { min = Number.NEGATIVE_INFINITY, max } = objective;
+  return max === undefined || (lowest < min && highest <= max) ? lowest : highest;
+}
+
+/** The worst value by expression, for comparisons and queries. */
+export const expressionMetrics = (run: Run): Record<string, number> =>
+  Object.fromEntries(
+    run.objectives.flatMap((objective) => {
+      const value = objective.promql === undefined ? undefined : worstValue(objective, run);
+      return value === undefined ? [] : [[objective.metric, value]];
+    }),
+  );
+
+/** Members whose own metrics Prometheus never read, though it was to read some. */
+export function unreadMembers({ spec, observed }: Run): string[] {
+  const read = seriesOf(membersRead, observed);
+  const pods = new Set(
+    read.filter(({ points }) => points.some(([, value]) => value === 1)).map(({ labels }) => labels.pod),
+  );
+  return read.length === 0 ? [] : spec.endpoints.map(({ pod }) => pod).filter((pod) => !pods.has(pod));
+}
+
+export const seriesOf = (name: string | undefined, observed: MetricsFile | null): MetricsFile["series"] =>
+  observed?.series.filter((series) => series.name === name) ?? [];
+
+export const numberOf = (value: number | "+Inf" | "-Inf" | "NaN"): number =>
+  typeof value === "number" ? value : Number(value.replace("Inf", "Infinity"));

@@ -1,0 +1,65 @@
+import type { RunSpec } from "../../../schema/run/spec.ts";
+import { median } from "../../metrics/numbers.ts";
+import { type Chart, type Series, timeAxis } from "./line-chart.ts";
+import { type Course, type Happened, timeLayer } from "./time-series.ts";
+
+/** The block height of each member at a time after the start of the measure phase; null for a member that did not answer. */
+export interface HeightSample {
+  readonly atMs: number;
+  readonly heights: readonly (number | null)[];
+}
+
+/** A larger network is drawn as its highest, median and lowest height. */
+const mostLines = 8;
+
+/** Returns the chart of the members' heights over time, with the faults marked. */
+export function heightsChart(
+  samples: readonly HeightSample[],
+  run: Course & { readonly spec: Pick<RunSpec, "endpoints"> },
+  happened: Happened,
+  toMs: number,
+): Chart {
+  const { endpoints, phases } = run.spec;
+  type Line = readonly [name: string, valueIn: (heights: HeightSample["heights"]) => number | null];
+  const overAll = (name: string, combine: (known: number[]) => number): Line => [
+    name,
+    (heights) => (heights.some((one) => one !== null) ? combine(heights.filter((one) => one !== null)) : null),
+  ];
+  const lines: Line[] =
+    endpoints.length <= mostLines
+      ? endpoints.map(({ pod, twin }, place) => [
+          twin === undefined ? pod : `${pod} (twin)`,
+          (heights) => heights[place] ?? null,
+        ])
+      : [
+          overAll("highest", (all) => Math.max(...all)),
+          overAll("median", median),
+          overAll("lowest", (all) => Math.min(...all)),
+        ];
+  // Members are usually at the same height, so each line is thinner than the one below it.
+  const series = lines.map(
+    ([name, valueIn], index): Series => ({
+      name,
+      color: `var(--line-${(index % 4) + 1})`,
+      width: index < 4 ? 4.5 - index : 1.5,
+      dash: index < 4 ? "solid" : "dashed",
+      points: samples.map(({ atMs, heights }) => [atMs / 1000, valueIn(heights)]),
+    }),
+  );
+  const lowest = Math.min(...series.flatMap(({ points }) => points.flatMap(([, height]) => height ?? [])));
+  const { keys = [], ...layer } = timeLayer(happened, run, toMs);
+  return {
+    id: "heights",
+    title: "Block height of each member",
+    description: "The height of each member's latest block. A line has a gap while the member did not answer.",
+    x: timeAxis(-phases.warmupMs, toMs),
+    y: {
+      min: Number.isFinite(lowest) ? 10 * Math.floor(lowest / 10) : 0,
+      format: (value) => value.toLocaleString("en-GB"),
+    },
+    series,
+    ...layer,
+    // Blocks are compared outside the measure phase as well.
+    keys: keys.map((key) => (key.color === "var(--unmeasured)" ? { ...key, name: "outside the measure phase" } : key)),
+  };
+}

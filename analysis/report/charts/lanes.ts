@@ -1,0 +1,152 @@
+import { escapeHtml, type Html, html, nothing } from "../html/markup.ts";
+import { type Caption, drawing, type Key, legend } from "./svg.ts";
+
+/** A bar in a row; its ends are shares of the width. */
+export interface Bar {
+  readonly from: number;
+  readonly to: number;
+  readonly color: string;
+  /** Draws a frame, over all other bars. */
+  readonly isFrame?: true;
+}
+
+export interface Lane {
+  readonly name: string;
+  /** Text behind the bars. */
+  readonly value?: string;
+  /** Tooltip of the row. */
+  readonly hint: string;
+  readonly bars: readonly Bar[];
+}
+
+/** Rows of bars over one axis. Names and values are text of the page, so that one drawing fits every screen. */
+export interface Lanes extends Caption {
+  readonly keys?: readonly Key[];
+  readonly rows: readonly Lane[];
+  /** Texts below the bars; `at` is a share of the width. */
+  readonly ticks?: readonly { readonly at: number; readonly text: string }[];
+  /** Share of a row's height that bars have. @default 0.5 */
+  readonly thickness?: number;
+}
+
+const width = 1_000;
+const rowHeight = 100; // units of the drawing, which is stretched to its place
+const narrowest = 3;
+
+export function lanes({ rows, keys = [], ticks = [], thickness = 0.5, ...caption }: Lanes): Html {
+  const shownHeight = Math.min(24, Math.max(5, 420 / rows.length));
+  const named = Math.ceil(14 / shownHeight); // of many rows, only some names have room
+  const texts = rows.flatMap(({ name, value }, row) =>
+    row % named === 0
+      ? html`<span style="grid-row:${row + 1}/span ${named}">${name}</span>${value === undefined ? nothing : html`<b style="grid-row:${row + 1}/span ${named}">${value}</b>`}`
+      : [],
+  );
+  const look = `viewBox="0 0 ${width} ${rows.length * rowHeight}" preserveAspectRatio="none" style="grid-row:1/span ${rows.length}"`;
+  const hints = rows.map(
+    ({ hint }, row) =>
+      `<path d="M0 ${row * rowHeight}h${width}v${rowHeight}H0z" fill="transparent"><title>${escapeHtml(hint)}</title></path>`,
+  );
+  return html`<figure>
+<figcaption><h3>${caption.title}</h3>${legend(keys)}</figcaption>
+<div class="lanes" style="grid-template-rows:repeat(${rows.length},${Math.round(shownHeight)}px)">
+${drawing(caption, look, [...pathsOf(rows, thickness), ...hints].join(""))}
+${texts}${ticks.length === 0 ? nothing : html`<div class="ticks">${ticks.map(({ at, text }) => html`<span style="left:${Math.round(1000 * at) / 10}%">${text}</span>`)}</div>`}</div>
+</figure>
+`;
+}
+
+/** One path for all bars of a look: a page can have ten thousand of them. */
+function pathsOf(rows: readonly Lane[], thickness: number): string[] {
+  const paths = new Map<string, string>();
+  const height = Math.round(rowHeight * thickness);
+  for (const [row, { bars }] of rows.entries()) {
+    for (const { from, to, color, isFrame } of bars) {
+      const left = Math.min(width - narrowest, Math.round(width * Math.max(0, from)));
+      const right = Math.max(left + narrowest, Math.round(width * Math.min(1, to)));
+      const look = isFrame ? `class="frame" stroke="${color}"` : `fill="${color}"`;
+      const bar = `M${left} ${row * rowHeight + Math.floor((rowHeight - height) / 2)}H${right}v${height}H${left}z`;
+      paths.set(look, (paths.get(look) ?? "") + bar);
+    }
+  }
+  return [...paths].sort(([a], [b]) => (a < b ? 1 : -1)).map(([look, path]) => `<path ${look} d="${path}"/>`);
+}
+
+/** Colours of a scale, from least to most; see style.ts. */
+const shades = 6;
+
+/** Rows of cells, the higher a value the darker. */
+export interface HeatMap extends Omit<Lanes, "rows" | "thickness"> {
+  /** Family of colours. */
+  readonly family: "rate" | "heat";
+  readonly format: (value: number) => string;
+  readonly rows: readonly (Omit<Lane, "bars"> & {
+    /** One a column; null leaves it empty. */
+    readonly values: readonly (number | null)[];
+    readonly frames?: readonly Bar[];
+  })[];
+}
+
+/** More rows or columns than this would be thinner than a line, and their number of cells grows with the square of the members. */
+const mostCells = 120;
+
+/** Splits a list into at most {@link mostCells} parts of adjacent items. */
+function bands<Item>(items: readonly Item[]): Item[][] {
+  const size = Math.ceil(items.length / mostCells);
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, band) =>
+    items.slice(band * size, (band + 1) * size),
+  );
+}
+
+/** The highest value keeps a slow member visible among its neighbors. */
+const highest = (values: readonly (number | null | undefined)[]): number | null =>
+  values.reduce<number | null>((most, value) => (value == null ? most : Math.max(most ?? value, value)), null);
+
+/** Merges adjacent rows and columns of a large map. */
+function condensed(rows: HeatMap["rows"]): HeatMap["rows"] {
+  if (rows.length <= mostCells && rows.every(({ values }) => values.length <= mostCells)) return rows;
+  return bands(rows).map((band) => {
+    const first = band[0]?.name ?? "";
+    const last = band.at(-1)?.name;
+    const values = (band[0]?.values ?? []).map((_, column) => highest(band.map((row) => row.values[column])));
+    return {
+      name: first,
+      hint: band.length === 1 ? (band[0]?.hint ?? "") : `${first} to ${last}`,
+      values: bands(values).map(highest),
+      frames: band.flatMap(({ frames = [] }) => frames),
+    };
+  });
+}
+
+export function heatMap({ family, format, rows: all, keys = [], ...rest }: HeatMap): Html {
+  const rows = condensed(all);
+  const bounds = boundsOf(rows.flatMap(({ values }) => values.flatMap((value) => value ?? [])));
+  // Shades are spread over the whole family, but for two or three, which would look farther apart than they are.
+  const colorOf = (place: number): string =>
+    `var(--${family}-${1 + Math.round((place * (shades - 1)) / Math.max(3, bounds.length))})`;
+  const names = [...bounds.map((bound) => `under ${format(bound)}`), bounds.length === 0 ? "any" : "more"];
+  return lanes({
+    ...rest,
+    ...(rows !== all && { title: `${rest.title} (each cell shows the highest of adjacent values)` }),
+    thickness: 0.94,
+    keys: [...names.map((name, place) => ({ name, color: colorOf(place), shape: "swatch" as const })), ...keys],
+    rows: rows.map(({ values, frames = [], ...row }) => {
+      const cells = values.flatMap((value, column): Bar[] => {
+        const color = colorOf(bounds.filter((bound) => (value ?? 0) >= bound).length);
+        return value === null ? [] : [{ from: column / values.length, to: (column + 1) / values.length, color }];
+      });
+      return { ...row, bars: [...cells, ...frames] };
+    }),
+  });
+}
+
+/** Round values between the least and the most, evenly spread on a logarithmic scale. */
+function boundsOf(values: readonly number[]): number[] {
+  const positive = values.filter((value) => value > 0);
+  const low = positive.reduce((least, value) => Math.min(least, value), Number.POSITIVE_INFINITY);
+  const high = positive.reduce((most, value) => Math.max(most, value), 0);
+  const round = Array.from({ length: 16 }, (_, decade) => [1, 2, 5].map((factor) => factor * 10 ** (decade - 4)))
+    .flat()
+    .filter((bound) => bound > low && bound < high);
+  const every = Math.ceil(round.length / (shades - 1));
+  return round.filter((_, index) => index % every === every - 1);
+}

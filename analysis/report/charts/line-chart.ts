@@ -1,0 +1,206 @@
+import { GraphChart, LineChart } from "echarts/charts";
+import { GridComponent, MarkAreaComponent, MarkLineComponent } from "echarts/components";
+import { init, use } from "echarts/core";
+import { SVGRenderer } from "echarts/renderers";
+import { type Html, html } from "../html/markup.ts";
+import type { Lanes } from "./lanes.ts";
+import { type Caption, drawing, type Key, legend } from "./svg.ts";
+
+use([GraphChart, LineChart, GridComponent, MarkAreaComponent, MarkLineComponent, SVGRenderer]);
+
+/** Style of a line; colours are CSS variables of style.ts, so that one drawing serves light, dark and print. */
+export interface LineStyle {
+  readonly color: string;
+  readonly width?: number;
+  readonly dash?: "solid" | "dashed" | "dotted";
+}
+
+export interface Series extends LineStyle {
+  readonly name: string;
+  /** Null leaves a gap. */
+  readonly points: readonly (readonly [number, number | null])[];
+  /** Draw each value as level over its stretch, points being the middles; a sloped line otherwise. */
+  readonly level?: boolean;
+  /** Draw dots instead of a line. */
+  readonly dots?: boolean;
+}
+
+/** A vertical line at an instant. */
+export interface Mark extends LineStyle {
+  readonly at: number;
+  readonly label?: string;
+}
+
+/** A shaded stretch. */
+export interface Band {
+  readonly from: number;
+  readonly to: number;
+  readonly color: string;
+}
+
+export interface Axis {
+  readonly log?: boolean;
+  readonly min?: number;
+  readonly max?: number;
+  /** Ticks at just these values. */
+  readonly ticks?: readonly number[];
+  readonly format: (value: number) => string;
+}
+
+export interface Chart extends Caption {
+  readonly x: Axis;
+  readonly y: Axis;
+  readonly series: readonly Series[];
+  readonly marks?: readonly Mark[];
+  readonly bands?: readonly Band[];
+  /** Keys beside those of the series. */
+  readonly keys?: readonly Key[];
+}
+
+type Options = Readonly<Record<string, unknown>>;
+
+/** The two drawings of a chart: text made for a wide page cannot be read when shrunk to a phone. */
+const sizes = { wide: { width: 880, height: 280 }, narrow: { width: 360, height: 260 } } as const;
+type Size = keyof typeof sizes;
+const fontSize = 12;
+
+/** A chart as a figure with its keys; the style sheet shows the drawing that fits the screen. */
+export const figure = (chart: Chart): Html => html`<figure>
+<figcaption><h3>${chart.title}</h3>${legend(keysOf(chart))}</figcaption>
+${sized(chart, "wide")}
+${sized(chart, "narrow")}
+</figure>
+`;
+
+export const keysOf = ({ series, keys = [] }: Chart): Key[] => [
+  ...series.map(
+    ({ name, color, dash, dots }): Key => ({ name, color, shape: dots === true ? "swatch" : (dash ?? "solid") }),
+  ),
+  ...keys,
+];
+
+/** A small chart without keys, one of several that share them. */
+export const panel = (chart: Chart): Html =>
+  html`<figure><figcaption><h4>${chart.title}</h4></figcaption>
+${sized(chart, "narrow")}</figure>
+`;
+
+function sized(chart: Chart, size: Size): Html {
+  const { width, height } = sizes[size];
+  const id = `${chart.id}-${size}`;
+  const look = `class="${size}" viewBox="0 0 ${width} ${height}"`;
+  return drawing({ ...chart, id }, look, draw(optionsOf(chart, size), sizes[size], id));
+}
+
+/** A drawing by echarts, with ids unique in the page and without what only a live chart needs. */
+export function draw(options: Options, size: { readonly width: number; readonly height: number }, id: string): string {
+  const instance = init(null, null, { renderer: "svg", ssr: true, ...size });
+  try {
+    instance.setOption({ animation: false, textStyle: { fontFamily: "inherit", fontSize }, ...options });
+    return instance
+      .renderToSVGString()
+      .replace(/^[\s\S]*?<svg[^>]*>/, "")
+      .replace(/<\/svg>\s*$/, "")
+      .replace(/<style\s*>[\s\S]*?<\/style>/, "")
+      .replaceAll(/ (?:class|ecmeta_[a-z_]+|pointer-events)="[^"]*"/g, "")
+      .replaceAll(/\bzr\d+-/g, `${id}-`);
+  } finally {
+    instance.dispose();
+  }
+}
+
+/** Labels of many words take several lines. */
+const wrapped = { width: 120, overflow: "break" } as const;
+
+function optionsOf({ x, y, series, marks = [], bands = [] }: Chart, size: Size): Options {
+  const axis = (which: Axis, grid: boolean): Options => ({
+    type: which.log === true ? "log" : "value",
+    ...(which.min === undefined ? {} : { min: which.min }),
+    ...(which.max === undefined ? {} : { max: which.max }),
+    axisLine: { show: !grid, lineStyle: { color: "var(--rule-strong)" } },
+    axisTick: { show: !grid, lineStyle: { color: "var(--rule-strong)" }, ...ticksOf(which) },
+    axisLabel: {
+      color: "var(--muted)",
+      fontSize,
+      formatter: which.format,
+      hideOverlap: true,
+      ...wrapped,
+      ...ticksOf(which),
+    },
+    splitLine: { show: grid, lineStyle: { color: "var(--rule)" } },
+    splitNumber: 4,
+  });
+  return {
+    // The same margin in all charts, so that their time axes line up; longer labels widen it.
+    grid: { left: 56, right: size === "wide" ? 20 : 14, top: 22, bottom: 24, outerBoundsContain: "axisLabel" },
+    xAxis: axis(x, false),
+    yAxis: axis(y, true),
+    series: series.map(({ name, points, color, width, dash, level, dots }, index) => ({
+      name,
+      type: "line",
+      step: level === true ? "middle" : false,
+      silent: true,
+      showSymbol: dots === true,
+      ...(dots === true ? { symbol: "circle", symbolSize: 7, itemStyle: { color, opacity: 0.75 } } : {}),
+      emphasis: { disabled: true },
+      lineStyle: { color, width: dots === true ? 0 : (width ?? 1.5), type: dash ?? "solid" },
+      data: points.map(([at, value]) => [at, value]),
+      ...(index === 0 ? { markLine: markLine(marks), markArea: markArea(bands) } : {}),
+    })),
+  };
+}
+
+const ticksOf = ({ ticks }: Axis): Options => (ticks === undefined ? {} : { customValues: ticks });
+
+function markLine(marks: readonly Mark[]): Options {
+  return {
+    silent: true,
+    animation: false,
+    symbol: "none",
+    data: marks.map(({ at, label, color, dash, width }) => ({
+      xAxis: at,
+      lineStyle: { color, type: dash ?? "solid", width: width ?? 1.25 },
+      label: {
+        show: label !== undefined,
+        formatter: label ?? "",
+        color,
+        fontSize,
+        fontWeight: "bold",
+        textBorderWidth: 0,
+      },
+    })),
+  };
+}
+
+function markArea(bands: readonly Band[]): Options {
+  return {
+    silent: true,
+    animation: false,
+    data: bands.map(({ from, to, color }) => [{ xAxis: from, itemStyle: { color } }, { xAxis: to }]),
+  };
+}
+
+const steps = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 14_400];
+
+/** Round times between two, in seconds and at most so many; 0 s is the start of the measure phase, as in all arguments. */
+function secondsBetween(fromMs: number, toMs: number, most: number): number[] {
+  const length = (toMs - fromMs) / 1000;
+  const step = steps.find((candidate) => length / candidate <= most) ?? Math.ceil(length);
+  const first = Math.ceil(fromMs / 1000 / step);
+  const last = Math.floor(toMs / 1000 / step);
+  return Array.from({ length: last - first + 1 }, (_, index) => (first + index) * step);
+}
+
+const format = (seconds: number): string => `${seconds} s`;
+
+/** The axis of a chart over time. */
+export const timeAxis = (fromMs: number, toMs: number): Axis => {
+  return { min: fromMs / 1000, max: toMs / 1000, ticks: secondsBetween(fromMs, toMs, 10), format };
+};
+
+/** The same below rows of bars. */
+export const timeTicks = (fromMs: number, toMs: number): NonNullable<Lanes["ticks"]> =>
+  secondsBetween(fromMs, toMs, 6).map((seconds) => ({
+    at: (seconds * 1000 - fromMs) / (toMs - fromMs),
+    text: format(seconds),
+  }));

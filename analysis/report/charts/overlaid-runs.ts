@@ -1,0 +1,61 @@
+import type { WholeRun } from "../../measured-run.ts";
+import { timeline } from "../../metrics/merge-workers.ts";
+import { formatRate } from "../format.ts";
+import { type Html, html } from "../html/markup.ts";
+import { figure, type LineStyle, type Series, timeAxis } from "./line-chart.ts";
+import { curveOf, decades, endOf, levels, looks, middle, percentileFigure } from "./time-series.ts";
+
+const dashes = ["solid", "dashed", "dotted"] as const;
+
+/** Each run's look; the colours come again with other dashes. */
+const lookOf = (index: number): LineStyle => ({
+  color: (looks[index % looks.length] ?? looks[0]).color,
+  dash: dashes[Math.floor(index / looks.length) % dashes.length] ?? "solid",
+  width: 2,
+});
+
+/** The curves of several runs over each other, on one axis of time that begins with the measure phase. */
+export function overlaidFigures(runs: readonly { readonly name: string; readonly run: WholeRun }[]): Html {
+  const all = runs.map(({ name, run }, index) => {
+    return { name, run, look: lookOf(index), points: timeline(run.workers, run.spec.phases.warmupMs) };
+  });
+  const x = timeAxis(
+    Math.min(...all.map(({ points }) => points[0]?.startMs ?? 0)),
+    Math.max(...all.map(({ points }) => endOf(points))),
+  );
+  const description = `One line each for ${all.map(({ name }) => name).join(", ")}.`;
+  const operations = [...new Set(all.flatMap(({ run }) => [...run.totals.keys()]))];
+  return html`${figure({
+    id: "rates",
+    title: "Successful operations per second",
+    description,
+    x,
+    y: { min: 0, format: formatRate },
+    series: all.map(({ name, look, points }) => ({
+      name,
+      ...look,
+      level: true,
+      points: levels(points, ({ achievedRate }) => achievedRate),
+    })),
+  })}${figure({
+    id: "latencies",
+    title: "Latency, p99 of each second",
+    description,
+    x,
+    y: decades(all.flatMap(({ points }) => points.flatMap(({ p99Ms }) => p99Ms ?? []))),
+    series: all.map(({ name, look, points }) => ({
+      name,
+      ...look,
+      points: points.map((point) => [middle(point), point.p99Ms] as const),
+    })),
+  })}${operations.map((operation, index) => {
+    const series = all.flatMap(({ name, run, look }): Series[] => {
+      const totals = run.totals.get(operation);
+      const points = totals === undefined ? [] : curveOf(totals);
+      return points.length === 0 ? [] : [{ name, ...look, points: points.map(({ odds, ms }) => [odds, ms]) }];
+    });
+    return series.length === 0
+      ? ""
+      : percentileFigure({ id: `curve-${index}`, title: `Latency of ${operation} by percentile`, description }, series);
+  })}`;
+}

@@ -1,0 +1,58 @@
+import type { Html } from "../html/markup.ts";
+import { draw } from "./line-chart.ts";
+import { type Caption, drawing } from "./svg.ts";
+
+/** A member on the ring. */
+interface RingMember {
+  readonly pod: string;
+  readonly ordinal: number;
+  /** Filled, as leaders are. */
+  readonly isFilled?: boolean;
+  readonly color?: string;
+}
+
+/** A line between two members, by their pods. */
+export interface RingLine {
+  readonly from: string;
+  readonly to: string;
+  readonly color: string;
+  readonly width: number;
+  readonly isDashed?: boolean;
+  readonly isArrow?: boolean;
+}
+
+const width = 260;
+const height = 224;
+/** Of more lines the eye tells no single one. */
+const mostLines = 600;
+
+/** Members on a ring, and lines between them. */
+export function ring(caption: Caption, members: readonly RingMember[], lines: readonly RingLine[]): Html {
+  const dot = Math.min(28, Math.max(5, 440 / members.length));
+  const every = Math.ceil(lines.length / mostLines);
+  const series = {
+    type: "graph",
+    layout: "circular",
+    silent: true,
+    left: 24,
+    right: 24,
+    top: 20,
+    bottom: 20,
+    data: members.map(({ pod, ordinal, isFilled = false, color = "var(--line-1)" }) => ({
+      name: pod,
+      symbolSize: dot,
+      itemStyle: { color: isFilled ? color : "var(--paper)", borderColor: color, borderWidth: dot < 12 ? 1 : 2 },
+      label: { show: dot >= 16, formatter: String(ordinal), color: isFilled ? "var(--paper)" : "var(--ink)" },
+    })),
+    links: lines
+      .filter((_, index) => index % every === 0)
+      .map(({ from, to, color, width: lineWidth, isDashed = false, isArrow = false }) => ({
+        source: from,
+        target: to,
+        symbol: ["none", isArrow ? "arrow" : "none"],
+        symbolSize: 8,
+        lineStyle: { color, width: lineWidth, type: isDashed ? "dashed" : "solid", opacity: 0.8 },
+      })),
+  };
+  return drawing(caption, `viewBox="0 0 ${width} ${height}"`, draw({ series }, { width, height }, caption.id));
+}

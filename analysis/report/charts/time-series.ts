@@ -1,0 +1,306 @@
+import { isOnLinks } from "../../../schema/links/link-set.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
+import type { Overlay } from "../../compare/baseline.ts";
+import type { WholeRun } from "../../measured-run.ts";
+import { type CurvePoint, percentileCurve } from "../../metrics/histogram.ts";
+import { byLevel, type OperationTotals, type TimePoint } from "../../metrics/merge-workers.ts";
+import { hasNewLeader } from "../fault-text.ts";
+import { formatMs, formatRate, plural } from "../format.ts";
+import { type Html, html, nothing, table } from "../html/markup.ts";
+import { type Axis, type Band, type Chart, figure, type Mark, type Series, timeAxis } from "./line-chart.ts";
+import type { Caption, Key } from "./svg.ts";
+
+/** Baseline drawn behind a run to compare it with. */
+export interface NamedOverlay extends Overlay {
+  readonly name: string;
+}
+
+/** The part of a run that charts over time mark; known of a run under way, too. */
+export interface Course {
+  readonly measureFromMs: number;
+  readonly spec: Pick<WholeRun["spec"], "phases">;
+}
+/** Faults and changes of members in a run. */
+export interface Happened extends Pick<Summary, "members"> {
+  readonly faults: readonly Pick<
+    Summary["faults"][number],
+    | "actedAtMs"
+    | "failover_ms"
+    | "leaderBefore"
+    | "leaderAfter"
+    | "leaderAfterAtMs"
+    | "members"
+    | "healedAtMs"
+    | "links"
+    | "linkGroups"
+  >[];
+}
+
+/** The figures over time, and their numbers as a table. */
+export function timeFigures(
+  run: WholeRun,
+  summary: Summary,
+  points: readonly TimePoint[],
+  overlay: NamedOverlay | null = null,
+): Html {
+  const charts = timeCharts(points, run, summary);
+  const behind = overlay === null ? [null, null] : overlaySeries(overlay, points);
+  return html`${charts.map((chart, index) => figure(withSeries(chart, behind[index] ?? null)))}
+${levelsTable(run)}
+<details><summary>Data as a table</summary>
+${table(
+  "Rates and latency over time; the measure phase starts at 0 s, and latency covers the operations answered in each second",
+  ["from:", "offered:", "achieved:", "failed:", "p50:", "p99:"],
+  points.map((point) => [`${point.startMs / 1000} s`, ...numbersOf(point)]),
+)}</details>
+`;
+}
+
+/** @param toMs End of the axis, ms after the measure phase began */
+export const timeCharts = (
+  points: readonly TimePoint[],
+  run: Course,
+  happened: Happened,
+  toMs = endOf(points),
+): readonly [Chart, Chart] => [throughput(points, run, happened, toMs), latencyOverTime(points, run, happened, toMs)];
+
+const numbersOf = ({ offeredRate, achievedRate, failedRate, p50Ms, p99Ms }: TimePoint): string[] => [
+  ...[offeredRate, achievedRate, failedRate].map(formatRate),
+  ...[p50Ms, p99Ms].map((ms) => (ms === null ? "none" : formatMs(ms))),
+];
+
+/** More stages than this are peaks that come again and again, which the charts show. */
+const mostStages = 20;
+
+/** The stages of a load that changes, to see at which one the network fell behind. */
+function levelsTable(run: WholeRun): Html {
+  const stages = byLevel(run.spec, run.workers);
+  if (stages.length === 0 || stages.length > mostStages) return nothing;
+  const levelText = (level: number) =>
+    run.spec.arrival.kind === "open" ? formatRate(level) : plural(Math.round(level), "user");
+  return table(
+    "Stages of the load",
+    ["from:", "load", "offered:", "achieved:", "failed:", "p50:", "p99:"],
+    stages.map(([{ from, to, name }, point]) => [
+      `${point.startMs / 1000} s`,
+      `${name === undefined ? "" : `${name}: `}${from === to ? "" : `${levelText(from)} to `}${levelText(to)}`,
+      ...numbersOf(point),
+    ]),
+  );
+}
+
+/** The same two charts' main lines of an overlay, as far as the run itself goes. */
+function overlaySeries({ name, timeline: other }: NamedOverlay, points: readonly TimePoint[]): Series[] {
+  const shown = other.filter((point) => point.startMs < endOf(points));
+  const look = { color: "var(--line-4)", dash: "dotted", width: 1.75 } as const;
+  const rate = { name: `achieved, ${name}`, points: levels(shown, (point) => point.achievedRate), level: true };
+  const p99 = { name: `p99, ${name}`, points: shown.map((point) => [middle(point), point.p99Ms] as const) };
+  return [
+    { ...rate, ...look },
+    { ...p99, ...look },
+  ];
+}
+
+const withSeries = (chart: Chart, series: Series | null): Chart =>
+  series === null ? chart : { ...chart, series: [...chart.series, series] };
+
+export const middle = (point: TimePoint): number => (point.startMs + point.widthMs / 2) / 1000;
+
+/** End of the last stretch, ms after the measure phase began. */
+export function endOf(points: readonly TimePoint[]): number {
+  const last = points.at(-1);
+  return last === undefined ? 1_000 : last.startMs + last.widthMs;
+}
+
+function throughput(points: readonly TimePoint[], run: Course, happened: Happened, toMs: number): Chart {
+  const line = (name: string, rate: (point: TimePoint) => number, look: Omit<Series, "name" | "points">): Series => ({
+    name,
+    points: levels(points, rate),
+    level: true,
+    ...look,
+  });
+  return {
+    id: "throughput",
+    title: "Operations per second",
+    description: `Operations that were due, succeeded and failed. ${faultSentence(happened, run)}`,
+    x: timeAxis(points[0]?.startMs ?? 0, toMs),
+    y: { min: 0, format: (value) => value.toLocaleString("en-GB") },
+    series: [
+      line("offered", (point) => point.offeredRate, { color: "var(--quiet)", dash: "dashed" }),
+      line("achieved", (point) => point.achievedRate, { color: "var(--line-1)", width: 2 }),
+      line("failed", (point) => point.failedRate, { color: "var(--bad)" }),
+    ],
+    ...timeLayer(happened, run, toMs),
+  };
+}
+
+/** Middles of all stretches, with the outer edges, so that the first and last are drawn in full. */
+export function levels(points: readonly TimePoint[], rate: (point: TimePoint) => number): [number, number][] {
+  const [first] = points;
+  const last = points.at(-1);
+  return first === undefined || last === undefined
+    ? []
+    : [
+        [first.startMs / 1000, rate(first)],
+        ...points.map((point): [number, number] => [middle(point), rate(point)]),
+        [(last.startMs + last.widthMs) / 1000, rate(last)],
+      ];
+}
+
+function latencyOverTime(points: readonly TimePoint[], run: Course, happened: Happened, toMs: number): Chart {
+  const p50: Series = {
+    name: "p50",
+    color: "var(--line-3)",
+    points: points.map((point) => [middle(point), point.p50Ms]),
+  };
+  const hasP50 = points.length === 0 || points.some(({ p50Ms }) => p50Ms !== null); // not known while a run lasts
+  return {
+    id: "latency",
+    title: `Latency, ${hasP50 ? "p50 and " : ""}p99 of each second`,
+    description: `Latency of the operations answered in each second. ${faultSentence(happened, run)}`,
+    x: timeAxis(points[0]?.startMs ?? 0, toMs),
+    y: decades(points.flatMap((point) => [point.p50Ms ?? [], point.p99Ms ?? []].flat())),
+    series: [
+      ...(hasP50 ? [p50] : []),
+      { name: "p99", color: "var(--line-1)", width: 2, points: points.map((point) => [middle(point), point.p99Ms]) },
+    ],
+    ...timeLayer(happened, run, toMs),
+  };
+}
+
+/** A logarithmic axis of ms over whole decades. */
+export function decades(values: readonly number[]): Axis {
+  const positive = values.filter((value) => value > 0);
+  const low = Math.floor(Math.log10(positive.reduce((least, value) => Math.min(least, value), 1_000_000)));
+  const high = Math.ceil(Math.log10(positive.reduce((most, value) => Math.max(most, value), 0.001)));
+  return { log: true, min: 10 ** low, max: 10 ** Math.max(high, low + 1), format: formatMs };
+}
+
+function faultSentence({ faults }: Happened, run: Course): string {
+  const acts = faults.flatMap((fault) => fault.actedAtMs ?? []);
+  return acts.length === 0
+    ? "No fault was injected."
+    : `${plural(acts.length, "fault")} acted, at ${acts.map((atMs) => `${((atMs - run.measureFromMs) / 1000).toFixed(1)} s`).join(", ")}.`;
+}
+
+/** Warm-up, cool-down, failover and what was seen of each fault, as shading and vertical lines. */
+export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<Chart, "marks" | "bands" | "keys"> {
+  const at = (atMs: number): number => (atMs - run.measureFromMs) / 1000;
+  const marks: Mark[] = [];
+  const bands: Band[] = [];
+  const { warmupMs, measureMs } = run.spec.phases;
+  if (warmupMs > 0) {
+    bands.push({ from: -warmupMs / 1000, to: 0, color: "var(--unmeasured)" });
+  }
+  if (endMs > measureMs) {
+    bands.push({ from: measureMs / 1000, to: endMs / 1000, color: "var(--unmeasured)" });
+  }
+  for (const [position, fault] of happened.faults.entries()) {
+    const { actedAtMs } = fault;
+    if (actedAtMs === null) {
+      continue;
+    }
+    marks.push({ at: at(actedAtMs), label: `fault ${position + 1}`, color: "var(--bad)" });
+    if (fault.failover_ms !== null) {
+      bands.push({ from: at(actedAtMs), to: at(actedAtMs + fault.failover_ms), color: "var(--failover)" });
+    }
+    if (fault.leaderAfterAtMs !== null && hasNewLeader(fault)) {
+      marks.push({ at: at(fault.leaderAfterAtMs), color: "var(--ink)", dash: "dashed", width: 1 });
+    }
+    for (const backAtMs of [...returnTimes(fault.members), fault.healedAtMs ?? null]) {
+      if (backAtMs !== null) {
+        marks.push({ at: at(backAtMs), color: "var(--good)", dash: "dotted", width: 1.5 });
+      }
+    }
+  }
+  const unplanned = (happened.members?.changes ?? []).filter(({ by }) => by !== "fault");
+  marks.push(...unplanned.map(({ atMs }) => ({ at: at(atMs), color: "var(--doubt)" })));
+  const hasDash = (dash: Mark["dash"]): boolean => marks.some((mark) => mark.dash === dash);
+  const hasBand = (color: string): boolean => bands.some((band) => band.color === color);
+  const keys: readonly (readonly [isShown: boolean, key: Key])[] = [
+    [unplanned.length > 0, { name: "member exited or replaced", color: "var(--doubt)", shape: "upright solid" }],
+    [marks.length > unplanned.length, { name: "fault injected", color: "var(--bad)", shape: "upright solid" }],
+    [hasDash("dashed"), { name: "new leader", color: "var(--ink)", shape: "upright dashed" }],
+    [hasDash("dotted"), { name: backName(happened), color: "var(--good)", shape: "upright dotted" }],
+    [hasBand("var(--failover)"), { name: "failover", color: "var(--failover)", shape: "band" }],
+    [hasBand("var(--unmeasured)"), { name: "not judged", color: "var(--unmeasured)", shape: "band" }],
+  ];
+  return { marks, bands, keys: keys.flatMap(([isShown, key]) => (isShown ? key : [])) };
+}
+
+const mostReturnMarks = 10;
+
+/** Many marks would hide the curves, so a large fault shows only its first and last pod. There is no last while one is still down. */
+function returnTimes(members: Happened["faults"][number]["members"]): number[] {
+  const times = members.flatMap(({ readyAtMs }) => readyAtMs ?? []);
+  if (members.length <= mostReturnMarks || times.length === 0) return times;
+  return [Math.min(...times), ...(times.length === members.length ? [Math.max(...times)] : [])];
+}
+
+function backName({ faults }: Happened): string {
+  const hasMembers = faults.some(({ members }) => members.length > 0);
+  const hasLinks = faults.some(isOnLinks);
+  const isSummarised = faults.some(({ members }) => members.length > mostReturnMarks);
+  const back = isSummarised ? "first and last pod back" : "pod back";
+  return [...(hasMembers ? [back] : []), ...(hasLinks ? ["links restored"] : [])].join(", ");
+}
+
+export const looks = [
+  { color: "var(--line-1)", dash: "solid" },
+  { color: "var(--line-2)", dash: "dashed" },
+  { color: "var(--line-3)", dash: "dotted" },
+  { color: "var(--line-4)", dash: "solid" },
+] as const;
+
+/** Percentile curve of each operation; each nine to the right looks at ten times fewer operations. */
+export function distributionFigure(run: WholeRun, overlay: NamedOverlay | null = null): Html {
+  const curves = [...run.totals]
+    .map(([name, totals]) => ({ name, points: curveOf(totals) }))
+    .filter(({ points }) => points.length > 0);
+  const others = curves.map(({ name }) => overlay?.curves.get(name) ?? []);
+  return percentileFigure(
+    {
+      id: "distribution",
+      title: "Latency by percentile",
+      description: `Share of ${curves.map(({ name }) => name).join(" and ")} that completed within each latency; the table below has the figures.`,
+    },
+    [
+      ...curves.map(({ name, points }, index) => curveSeries(name, points, index, false)),
+      ...others.flatMap((points, index) =>
+        points.length === 0 ? [] : curveSeries(`${curves[index]?.name}, ${overlay?.name}`, points, index, true),
+      ),
+    ],
+  );
+}
+
+export const curveOf = ({ succeeded, failed, successLatency }: OperationTotals): CurvePoint[] =>
+  percentileCurve(successLatency, succeeded + failed);
+
+/** Latencies over the percentiles that {@link curveOf} gives. */
+export function percentileFigure(caption: Caption, series: readonly Series[]): Html {
+  const all = series.flatMap(({ points }) => points);
+  const odds = all.reduce((most, [one]) => Math.max(most, one), 10);
+  return figure({
+    ...caption,
+    x: { log: true, min: 1, max: 10 ** Math.ceil(Math.log10(odds)), format: percentileName },
+    y: decades(all.flatMap(([, ms]) => ms ?? [])),
+    series,
+  });
+}
+
+function curveSeries(name: string, points: readonly CurvePoint[], index: number, behind: boolean): Series {
+  const look = looks[index % looks.length] ?? looks[0];
+  return {
+    name,
+    width: behind ? 1.25 : 2,
+    ...look,
+    ...(behind ? { color: "var(--line-4)" } : {}),
+    points: points.map((point) => [point.odds, point.ms] as const),
+  };
+}
+
+/** 1 is p0, 10 is p90, 100 is p99, 1,000 is p99.9. */
+function percentileName(odds: number): string {
+  const nines = Math.round(Math.log10(odds));
+  return `p${nines === 0 ? "0" : nines === 1 ? "90" : nines === 2 ? "99" : `99.${"9".repeat(nines - 2)}`}`;
+}

@@ -1,0 +1,54 @@
+import type { PodRecord } from "../../../schema/network/member-pods.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
+import { formatTenths } from "../format.ts";
+import { type Html, nothing } from "../html/markup.ts";
+import { lanes } from "./lanes.ts";
+import { timeTicks } from "./line-chart.ts";
+import { looks } from "./time-series.ts";
+
+/** Stretch of time that a figure shows; ms after the measure phase began. */
+interface Shown {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** The version that each member had over time; nothing where no member got another one. */
+export function versionFigure({ members }: Summary, measureFromMs: number, { fromMs, toMs }: Shown): Html {
+  const pods = Map.groupBy(members?.pods ?? [], ({ pod }) => pod);
+  const upgraded = [...pods].filter(([, records]) => new Set(records.map(({ revision }) => revision)).size > 1);
+  if (upgraded.length === 0) return nothing;
+  const versions = [...new Set(upgraded.flatMap(([, records]) => records.map((record) => versionOf(record, records))))];
+  const colorOf = (version: string): string => looks[versions.indexOf(version) % looks.length]?.color ?? "";
+  const after = (atMs: number | null): number => Math.min(toMs, atMs === null ? toMs : atMs - measureFromMs);
+  const place = (ms: number): number => (ms - fromMs) / (toMs - fromMs);
+  const told = (record: PodRecord, records: readonly PodRecord[]): string =>
+    `${versionOf(record, records)} from ${formatTenths(Math.max(fromMs, after(record.readyAtMs)))}`;
+  return lanes({
+    id: "versions",
+    title: "Version of each member over time",
+    description: upgraded.map(([pod, all]) => `${pod}: ${all.map((one) => told(one, all)).join(", ")}.`).join(" "),
+    keys: versions.map((name) => ({ name, color: colorOf(name), shape: "swatch" })),
+    ticks: timeTicks(fromMs, toMs),
+    rows: [...pods].map(([pod, records]) => ({
+      name: pod,
+      hint: `${pod}: ${records.map((record) => told(record, records)).join(", ")}`,
+      bars: records
+        .filter(({ readyAtMs }) => readyAtMs !== null)
+        .map((record) => ({
+          from: place(after(record.readyAtMs)),
+          to: place(after(record.goneAtMs)),
+          color: colorOf(versionOf(record, records)),
+        })),
+    })),
+  });
+}
+
+/** The image of the member's program; settings that changed without it are told apart. */
+function versionOf({ containers, revision }: PodRecord, records: readonly PodRecord[]): string {
+  const image = containers[0]?.image ?? "";
+  const revisions = [
+    ...new Set(records.filter((one) => one.containers[0]?.image === image).map((one) => one.revision)),
+  ];
+  const place = revisions.indexOf(revision);
+  return place === 0 ? image : `${image}, settings ${place + 1}`;
+}

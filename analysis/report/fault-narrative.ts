@@ -1,0 +1,90 @@
+import { faultTraits } from "../../schema/faults/faults.ts";
+import { linksOf } from "../../schema/links/link-set.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import { faultText, hasNewLeader, heightText } from "./fault-text.ts";
+import { formatCount, formatMs, placesText, plural } from "./format.ts";
+
+type Fault = Summary["faults"][number];
+
+/** With more faults, the table of faults is easier to read than sentences. */
+const mostStories = 10;
+
+/** Returns one sentence for each fault: what was done to the network, and how its writes were affected. */
+export function faultStories(summary: Summary): string[] {
+  if (summary.faults.length > mostStories) return [];
+  return summary.faults.map((fault, position) => `Fault ${position + 1}: ${storyOf(fault, summary)}.`);
+}
+
+function storyOf(fault: Fault, summary: Summary): string {
+  if (!fault.applied) return `there is no evidence that it took effect (${faultText(fault).replace(/:$/, "")})`;
+  return [
+    `${action(fault)}${heightText(fault)}${startText(fault, summary)}${sampleText(fault)}`,
+    ...(hasNewLeader(fault) ? [`${fault.leaderAfter} became the leader`] : []),
+    ...effect(fault),
+  ].join("; ");
+}
+
+/** `the leader was killed`, `8 links were cut` */
+function action(fault: Fault): string {
+  const { members, target, kind, replicas, image, answers, forMs, leaderBefore } = fault;
+  const role = target !== undefined && "role" in target ? target.role : "member";
+  if (image !== undefined) return `${were(members.length, "member")} switched to ${image}`;
+  if (replicas !== undefined) return `the network was scaled to ${plural(replicas, "member")}`;
+  if (answers !== undefined) return `a request was sent to ${plural(answers.length, role)}`;
+  const place = placesText(fault) && ` of ${placesText(fault)}`;
+  const done = `${faultTraits[kind].done}${faultTraits[kind].isReplaced && forMs !== undefined ? ` for ${formatMs(forMs)}` : ""}`;
+  const links = linksOf(fault)?.size;
+  if (links !== undefined) return `${were(links, "link", place)} ${done}`;
+  const [first, second] = members;
+  if (first === undefined || second !== undefined) return `${were(members.length, role, place)} ${done}`;
+  const isLeader = first.role === "leader" || first.pod === leaderBefore;
+  return `${isLeader ? "the leader" : memberText(first)}${place} was ${done}`;
+}
+
+const were = (count: number, noun: string, place = ""): string =>
+  `${plural(count, noun)}${place} ${count === 1 ? "was" : "were"}`;
+
+/** Names a member with its role, unless the role says nothing. */
+const memberText = ({ role, pod }: Fault["members"][number]): string =>
+  role === "member" || role === "unknown" ? pod : `${role} ${pod}`;
+
+function startText({ actedAtMs }: Fault, { started, phases }: Summary): string {
+  if (actedAtMs === null || started === null || phases === null) return "";
+  const seconds = Math.round((actedAtMs - Date.parse(started) - phases.warmup_ms) / 1000);
+  return ` after ${formatMs(seconds * 1000)}`;
+}
+
+function sampleText(fault: Fault): string {
+  const probed = Math.max(0, ...(fault.measured ?? []).map(({ links }) => links));
+  return probed > 0 && probed < (linksOf(fault)?.size ?? 0) ? ` (verified on a sample of ${probed})` : "";
+}
+
+/** Speaks only of writes and their acknowledgements: a network can acknowledge writes while it makes no progress. */
+function effect(fault: Fault): string[] {
+  const { failover, failover_ms: failoverMs, meanwhile } = fault;
+  if (failover.state === "none") return [undisturbed(fault)];
+  if (failover.state === "not-recovered") return ["writes were still failing or late when the run ended"];
+  if (failoverMs === null) return [];
+  const figures = [
+    ...(failover.failed > 0 ? [`${formatCount(failover.failed)} failed`] : []),
+    ...(failover.delayed > 0 ? [`${formatCount(failover.delayed)} late`] : []),
+    ...(meanwhile?.gap_ms === undefined ? [] : [`longest gap ${formatMs(meanwhile.gap_ms)}`]),
+  ].join(", ");
+  const what = failover.failed > 0 ? "back to normal after" : "slow for";
+  return [`writes were ${what} ${formatMs(failoverMs)}${figures && ` (${figures})`}${atIsolatedMembers(fault)}`];
+}
+
+/** Failover covers only the start of a fault, so operations can fail during a fault that has no failover. */
+function undisturbed({ clients, meanwhile }: Fault): string {
+  const text = "writes were still acknowledged";
+  if (clients !== undefined && clients.state !== "none") return `${text}, except at members that were cut off`;
+  if (meanwhile?.operations === 0) return "no operation was due during the fault";
+  if (!meanwhile?.failed) return text;
+  return `${text} at first, but ${formatCount(meanwhile.failed)} of ${plural(meanwhile.operations, "operation")} failed during the fault`;
+}
+
+function atIsolatedMembers({ clients, failover_ms: failoverMs }: Fault): string {
+  if (clients?.state === "not-recovered") return "; members that were cut off did not recover";
+  if (clients?.ms == null || clients.ms === failoverMs) return "";
+  return `; members that were cut off recovered after ${formatMs(clients.ms)}`;
+}

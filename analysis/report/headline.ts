@@ -1,0 +1,64 @@
+import { allCheckers } from "../../checkers/index.ts";
+import type { Summary, Verdict } from "../../schema/results/summary.ts";
+import { formatMetric, formatMs, formatRate, formatRatio } from "./format.ts";
+
+/** A verdict as a headline, with a sign for those who do not see its colour. */
+export const headline: Readonly<Record<Verdict, { readonly sign: string; readonly word: string }>> = {
+  pass: { sign: "✓", word: "Pass" },
+  fail: { sign: "✕", word: "Fail" },
+  invalid: { sign: "?", word: "Invalid" },
+};
+
+/** Experiment, system, target, time and run in one line. */
+export function originOf({ experiment, system, target, started, run }: Summary): string {
+  const when = started === null ? "never started" : `${started.slice(0, 16).replace("T", " ")} UTC`;
+  return `${experiment} · ${system} on ${target} · ${when} · run ${run}`;
+}
+
+/** A number that readers look for first. */
+export interface KeyFigure {
+  readonly name: string;
+  /** Undefined for a percentile that falls among failed operations. */
+  readonly value: number | undefined;
+  readonly format: (value: number) => string;
+}
+
+export const figureText = ({ value, format }: KeyFigure): string => (value === undefined ? "failed" : format(value));
+
+/** The five or six numbers a reader looks for first; none when results are damaged. */
+export function keyFigures(
+  { metrics, operations, properties = [] }: Pick<Summary, "metrics" | "operations" | "properties">,
+  mostOperations = 2,
+): KeyFigure[] {
+  const all = Object.entries(operations);
+  const { success_ratio, failover } = metrics;
+  // A checker that observed nothing counts 0 violations, which would read as evidence.
+  const isUnproved = (name: string): boolean => {
+    const own = properties.filter(({ checker }) => checker === name);
+    return own.length > 0 && own.every(({ state }) => state === "unknown" || state === "not-checked");
+  };
+  const figures: (KeyFigure | false)[] = [
+    { name: "achieved rate", value: all.reduce((sum, [, one]) => sum + one.achieved_rate, 0), format: formatRate },
+    success_ratio !== undefined && { name: "success ratio", value: success_ratio, format: formatRatio },
+    ...all
+      .slice(0, mostOperations)
+      .filter(([, { count }]) => count > 0)
+      .map(([name]) => ({ name: `${name} p99`, value: metrics[`${name}.latency.p99`], format: formatMs })),
+    // The metric is 0 if no write was disturbed, which is not a measured time.
+    failover !== undefined &&
+      failover > 0 && {
+        name: "longest failover",
+        value: failover,
+        format: formatMs,
+      },
+    ...allCheckers()
+      .filter(({ name }) => !isUnproved(name))
+      .flatMap((checker) => Object.entries(checker.metrics))
+      .map(([metric, { kind, keyFigure }]) => {
+        const value = metrics[metric];
+        const isShown = keyFigure !== undefined && value !== undefined && !(keyFigure.hidesZero && value === 0);
+        return isShown && { name: keyFigure.name, value, format: (shown: number) => formatMetric(kind, shown) };
+      }),
+  ];
+  return all.length === 0 ? [] : figures.filter((one) => one !== false);
+}

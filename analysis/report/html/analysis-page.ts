@@ -1,0 +1,51 @@
+import type { WholeRun } from "../../measured-run.ts";
+import { formatCount, formatMs, formatRate, formatRatio } from "../format.ts";
+import { document, type Section } from "./document.ts";
+import { html, table } from "./markup.ts";
+
+/** Percentiles that Keramik reports. */
+const percentiles = [50, 75, 90, 95, 99, 99.9];
+
+/** A page with the numbers of Keramik's analysis notebook, or why there are none. */
+export function renderAnalysis(run: string, whole: WholeRun | null): string {
+  const header = html`<header><h1>Analysis of ${run}</h1>
+<p>The numbers of Keramik's analysis notebook, of the measure phase; a request there (path and method) is an operation
+here. The same by SQL: <code>orrery sql ${run} --query keramik-summary</code>.</p></header>`;
+  return document({ title: `Analysis of ${run}`, header, sections: whole === null ? [damaged] : sectionsOf(whole) });
+}
+
+const damaged: Section = {
+  id: "damaged",
+  title: "No numbers",
+  content: html`<p>The results are incomplete, so nothing is computed from them; the report says what is missing.</p>`,
+};
+
+function sectionsOf({ spec, totals }: WholeRun): Section[] {
+  const { measureMs } = spec.phases;
+  const requests = [...totals].map(([operation, { succeeded, failed }]) => {
+    const counts = [succeeded + failed, succeeded, failed];
+    const share = succeeded + failed === 0 ? "-" : formatRatio(succeeded / (succeeded + failed));
+    return [operation, ...counts.map(formatCount), share, ...counts.map((one) => formatRate((1000 * one) / measureMs))];
+  });
+  const durations = [...totals].flatMap(([operation, { latency, serviceTime }]) => {
+    const rows = percentiles.map((percentile) => [
+      `p${percentile}`,
+      ...[latency, serviceTime].map((times) => formatMs(times.getValueAtPercentile(percentile) / 1000)),
+    ]);
+    const heads = ["percentile", "from the due time:", "from the send time:"];
+    return latency.totalCount === 0 ? [] : table(`Durations of ${operation}`, heads, rows);
+  });
+  const heads = ["requests:", "succeeded:", "failed:", "success:", "requests/s:", "succeeded/s:", "failed/s:"];
+  return [
+    {
+      id: "requests",
+      title: "Requests",
+      content: html`<p>Duration ${formatMs(measureMs)}.</p>${table("Requests by operation", ["operation", ...heads], requests)}`,
+    },
+    {
+      id: "durations",
+      title: "Durations",
+      content: html`${durations}<p>A driver that waits for answers, as Keramik's does, measures durations from the send time.</p>`,
+    },
+  ];
+}

@@ -1,0 +1,85 @@
+import type { Summary } from "../../../schema/results/summary.ts";
+import { type Chart, figure } from "../charts/line-chart.ts";
+import { plural } from "../format.ts";
+import { figureText, headline, type KeyFigure, keyFigures } from "../headline.ts";
+import { document } from "./document.ts";
+import { type Html, html, nothing, table } from "./markup.ts";
+
+/** A run folder's name, and its summary where it has one that can be read. */
+export interface KeptRun {
+  readonly folder: string;
+  readonly summary: Summary | undefined;
+}
+
+/** The runs of one experiment on one page: verdicts, and how the key figures went. Oldest first in, newest first out. */
+export function renderIndex(experiment: string, runs: readonly KeptRun[]): string {
+  const valid = runs.flatMap(({ summary }) => (summary?.valid === true ? summary : []));
+  const last = runs.at(-1)?.summary;
+  const header = html`<header class="verdict ${last?.verdict ?? ""}">
+<p class="origin">${plural(runs.length, "run")}, ${valid.length} of them valid</p>
+<h1>${experiment}</h1>
+<p class="lead">${last === undefined ? "There is no run with a summary yet." : `The newest run: ${headline[last.verdict].word.toLowerCase()}.`}</p>
+</header>`;
+  const names = [...new Set(valid.flatMap((summary) => figuresOf(summary).map(({ name }) => name)))];
+  return document({
+    title: `${experiment}: ${plural(runs.length, "run")}`,
+    header,
+    sections: [
+      { id: "runs", title: "Runs", content: runTable(runs, names) },
+      {
+        id: "trend",
+        title: "Over runs",
+        content:
+          valid.length < 2
+            ? html`<p class="note">A trend needs two valid runs.</p>`
+            : html`<p class="note">Valid runs only, oldest on the left; the table above lists all runs.</p>${names.map((name, index) => trendFigure(name, index, valid))}`,
+      },
+    ],
+  });
+}
+
+const figuresOf = (summary: Summary): KeyFigure[] => keyFigures(summary, 4);
+const figureOf = (summary: Summary, wanted: string): KeyFigure | undefined =>
+  figuresOf(summary).find(({ name }) => name === wanted);
+
+function runTable(runs: readonly KeptRun[], names: readonly string[]): Html {
+  const rows = [...runs].reverse().map(({ folder, summary }) => {
+    const name = html`<a href="${encodeURIComponent(folder)}/report.html">${folder}</a>`;
+    if (summary === undefined) {
+      return [name, html`<span class="state open">no summary</span>`, ...names.map(() => "")];
+    }
+    const { sign, word } = headline[summary.verdict];
+    return [
+      name,
+      html`<span class="state ${summary.verdict}">${sign} ${word.toLowerCase()}</span>`,
+      ...names.map((one) => {
+        const found = figureOf(summary, one);
+        return found === undefined ? "none" : figureText(found);
+      }),
+    ];
+  });
+  return table("Newest first", ["run", "verdict", ...names.map((one) => `${one}:`)], rows);
+}
+
+function trendFigure(title: string, index: number, runs: readonly Summary[]): Html {
+  const found = runs.map((summary) => figureOf(summary, title));
+  const { format = String } = found.find((one) => one !== undefined) ?? {};
+  const points = found.map((one, place) => [place + 1, one?.value ?? null] as const);
+  const values = points.flatMap(([, value]) => value ?? []);
+  if (values.length < 2) {
+    return nothing;
+  }
+  const low = Math.min(...values);
+  const high = Math.max(...values);
+  const every = Math.ceil(runs.length / 10);
+  const ticks = runs.flatMap((_, index) => (index % every === 0 ? index + 1 : []));
+  const chart: Chart = {
+    id: `trend-${index}`,
+    title,
+    description: `${plural(values.length, "run")}: between ${format(low)} and ${format(high)}, at last ${format(values.at(-1) ?? 0)}.`,
+    x: { min: 1, max: runs.length, ticks, format: (run) => `run ${run}` },
+    y: { min: 0, format },
+    series: [{ name: title, color: "var(--line-1)", width: 2, points }],
+  };
+  return figure(chart);
+}

@@ -1,0 +1,176 @@
+import { nameSome } from "../../../schema/errors.ts";
+import { type LinkSet, linksOf } from "../../../schema/links/link-set.ts";
+import type { LinkOutcome, Summary } from "../../../schema/results/summary.ts";
+import type { Endpoint, FaultEvidence } from "../../../schema/run/spec.ts";
+import type { WholeRun } from "../../measured-run.ts";
+import { linkTolerances } from "../../metrics/link-aspects.ts";
+import { type RingLine, ring } from "../charts/ring.ts";
+import { type Key, legend } from "../charts/svg.ts";
+import { askedText, faultText, measuredText, toleranceText } from "../fault-text.ts";
+import { choiceText, formatRange, formatTenths, meantText, mostListed, plural } from "../format.ts";
+import type { Section } from "./document.ts";
+import { type Html, html, matrix, nothing, table } from "./markup.ts";
+
+type Profile = NonNullable<NonNullable<Summary["links"]>["profile"]>;
+
+/** The section on links between members, asked for beside measured; null where links were left alone. */
+export function linksSection(summary: Summary, run: WholeRun): Section | null {
+  const { links } = summary;
+  if (links === undefined) return null;
+  const content = html`${links.probes === 0 ? unmeasured(links.problems) : nothing}
+${linkRings(summary.faults, run.spec.endpoints, run.measureFromMs)}
+${outcomes(summary, run.measureFromMs)}
+${links.profile === undefined ? nothing : matrices(links.profile)}`;
+  return { id: "links", title: "Links between members", content };
+}
+
+function unmeasured(problems: readonly string[]): Html {
+  const noted = problems.slice(0, 5).map((what) => html`<li>${what}</li>\n`);
+  return html`<p><span class="state bad">Nobody measured these links.</span> The fault agents, one on each node, send probes between members; none was sent in this run. What follows is what was asked for, and nothing shows that it was done.</p>
+${noted.length === 0 ? nothing : html`<p>The conductor noted:</p><ul>${noted}</ul>`}`;
+}
+
+const states = { "as asked": "good", off: "bad", unproven: "doubt" } as const;
+
+/** Asked against measured, a row for each thing that was asked. */
+function outcomes({ faults, links }: Summary, measureFromMs: number): Html {
+  const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
+  const row = (name: string, where: string, when: string) => (outcome: LinkOutcome, index: number) => {
+    const text = outcome.state === "unproven" ? "not proved" : outcome.state;
+    const off = outcome.off === 0 ? "" : `: ${outcome.off} of ${plural(outcome.links, "link")}`;
+    return [
+      name,
+      index === 0 ? where : "",
+      index === 0 ? when : "",
+      askedText(outcome),
+      measuredText(outcome),
+      toleranceText(outcome),
+      { state: states[outcome.state], text: `${text}${off}` },
+    ];
+  };
+  const rows = [
+    ...(links?.profile?.measured ?? []).map(row(`profile ${links?.profile?.name}`, "all links", "the whole run")),
+    ...faults.flatMap((fault, position) => {
+      const { measured = [], actedAtMs, healedAtMs } = fault;
+      const when =
+        actedAtMs === null
+          ? "never"
+          : healedAtMs == null
+            ? `from ${at(actedAtMs)}, not seen healed`
+            : formatRange(at(actedAtMs), at(healedAtMs));
+      const where = fault.choice === undefined ? "" : choiceText(fault.choice);
+      return measured.map(row(`${position + 1}: ${fault.kind}`, where, when));
+    }),
+  ];
+  return rows.length === 0
+    ? nothing
+    : html`${table(
+        "Configured link behavior and probe measurements",
+        ["fault", "links", "when", "asked for", "measured", "tolerance", "result"],
+        rows,
+      )}<p class="note">The tolerance is wider where packets came unevenly, as they do on a busy machine.</p>`;
+}
+
+/** Delays between regions, asked for beside measured. */
+function matrices({ delays, regions }: Profile): Html {
+  const names = [...new Set(delays.flatMap(({ from, to }) => [from, to]))];
+  if (names.length < 2) return nothing;
+  const most = Math.max(1, ...delays.map(({ asked_ms }) => asked_ms));
+  const delayMatrix = (caption: string, value: (delay: Profile["delays"][number]) => number | null): Html =>
+    matrix(caption, "from", names, (from, to) => {
+      const delay = delays.find((one) => one.from === from && one.to === to);
+      const ms = delay === undefined ? null : value(delay);
+      if (delay === undefined || ms === null) return delay && { text: "?" };
+      const tolerance = Math.max(linkTolerances.delayMs, linkTolerances.delayShare * delay.asked_ms);
+      return { text: String(wholeMs(ms)), share: ms / most, isOff: Math.abs(ms - delay.asked_ms) > tolerance };
+    });
+  const members = names.map((name) => {
+    const pods = Object.keys(regions).filter((pod) => regions[pod] === name);
+    return html`<dt>${name}</dt><dd>${pods.length > mostDrawn ? nameSome(pods) : pods.join(", ")}</dd>\n`;
+  });
+  return html`<div class="matrices">
+${delayMatrix("Configured one-way delay, ms", ({ asked_ms }) => asked_ms)}${delayMatrix("Measured median delay, ms", ({ measured_ms }) => measured_ms)}</div>
+${delays.some(({ measured_ms }) => measured_ms === null) ? html`<p class="note">?: no link between them was measured.</p>` : nothing}
+<details><summary>Members by region</summary>
+<dl class="facts">${members}</dl></details>
+`;
+}
+
+/** Delays asked for are whole ms or halves; a half goes down, and so does what is measured a little beside it. */
+const wholeMs = (ms: number): number => Math.max(0, Math.round(ms - 0.25));
+
+/** Faults that did the same to the same links, one after the other. */
+interface FaultGroup {
+  readonly fault: FaultEvidence;
+  readonly links: LinkSet;
+  /** Each with its number and when it was on, in words. */
+  readonly times: readonly string[];
+}
+
+const mostGroups = 12;
+const mostDrawn = 24;
+
+/** Picks members of a large network to draw: from each side in proportion to its size, and at least one. */
+function sampleOf(sides: readonly (readonly Endpoint[])[]): Endpoint[] {
+  const all = sides.reduce((sum, side) => sum + side.length, 0);
+  return sides.flatMap((side) => side.slice(0, Math.ceil((mostDrawn * side.length) / all))).slice(0, mostListed);
+}
+
+/** The members on a ring for each fault on links, with the links it was on. */
+export function linkRings(faults: readonly FaultEvidence[], members: readonly Endpoint[], measureFromMs: number): Html {
+  const groups = groupsOf(faults, measureFromMs);
+  if (groups.length === 0) return nothing;
+  const keys: Key[] = [
+    { name: "cut", color: "var(--bad)", shape: "dashed" },
+    { name: "changed", color: "var(--line-2)", shape: "solid" },
+    { name: "unchanged", color: "var(--quiet)", shape: "solid" },
+    { name: "previous leader", color: "var(--line-1)", shape: "swatch" },
+  ];
+  const rest = groups.length - mostGroups;
+  return html`<div class="head"><h3>The topology during each fault</h3>${legend(keys)}</div>
+<div class="rings">${groups.slice(0, mostGroups).map((group, index) => drawGroup(group, members, `ring-${index + 1}`))}</div>
+${rest <= 0 ? nothing : html`<p class="note">${plural(rest, "fault")} more had other links; the tables have them all.</p>`}`;
+}
+
+function groupsOf(faults: readonly FaultEvidence[], measureFromMs: number): FaultGroup[] {
+  const groups = new Map<string, FaultGroup>();
+  for (const [position, fault] of faults.entries()) {
+    const links = linksOf(fault);
+    const { shape, actedAtMs, healedAtMs } = fault;
+    if (links === undefined || links.size === 0 || actedAtMs === null) continue;
+    const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
+    const end = healedAtMs == null ? "not seen to end" : `to ${at(healedAtMs)}`;
+    const time = `fault ${position + 1}: ${at(actedAtMs)} ${end}`;
+    const key = JSON.stringify([shape, fault.links ?? fault.linkGroups]);
+    groups.set(key, { fault, links, times: [...(groups.get(key)?.times ?? []), time] });
+  }
+  return [...groups.values()];
+}
+
+function drawGroup({ fault, links, times }: FaultGroup, all: readonly Endpoint[], id: string): Html {
+  // Members that lost or kept the same links stand together.
+  const sides = [...Map.groupBy(all, ({ pod }) => links.sideOf(pod)).values()];
+  const members = all.length <= mostListed ? all : sampleOf(sides);
+  const isCut = fault.shape?.cut === true;
+  const { size } = links;
+  const lines = members.flatMap(({ pod: one }, index) =>
+    members.slice(index + 1).map(({ pod: other }): RingLine => {
+      const there = links.has(one, other);
+      const back = links.has(other, one);
+      const ends = there ? { from: one, to: other } : { from: other, to: one };
+      if (!there && !back) return { ...ends, color: "var(--quiet)", width: 0.7 };
+      const color = isCut ? "var(--bad)" : "var(--line-2)";
+      return { ...ends, color, width: size > 60 ? 0.7 : 1.5, isDashed: isCut, isArrow: there !== back };
+    }),
+  );
+  const drawn = sides
+    .flat()
+    .filter((one) => members.includes(one))
+    .map((one) => ({ ...one, isFilled: one.pod === fault.leaderBefore }));
+  const description = `${faultText(fault)} ${meantText(fault)}; ${times.join("; ")}. ${plural(size, "link")}, one way each.`;
+  return html`<figure>
+${ring({ id, title: faultText(fault), description }, drawn, lines)}
+<figcaption><strong>${faultText(fault)}</strong> <span>${meantText(fault)}</span> <span>${times.join("; ")}</span>${members === all ? nothing : html` <span>${members.length} of ${plural(all.length, "member")} are drawn</span>`}</figcaption>
+</figure>
+`;
+}

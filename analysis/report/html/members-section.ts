@@ -1,0 +1,221 @@
+import { nameSome } from "../../../schema/errors.ts";
+import type { PodChange, Summary } from "../../../schema/results/summary.ts";
+import { type Endpoint, type FaultEvidence, startOfFault } from "../../../schema/run/spec.ts";
+import { type AnySystem, systems } from "../../../schema/systems/index.ts";
+import type { WholeRun } from "../../measured-run.ts";
+import { type MemberHit, membersHit } from "../../metrics/links.ts";
+import { type MemberCell, type MemberGrid, type MemberRow, spanOf } from "../../metrics/members.ts";
+import type { PlacedRecord } from "../../metrics/placement.ts";
+import { type HeatMap, heatMap } from "../charts/lanes.ts";
+import { timeTicks } from "../charts/line-chart.ts";
+import { ring } from "../charts/ring.ts";
+import { type Key, legend } from "../charts/svg.ts";
+import {
+  formatCount,
+  formatMetric,
+  formatMs,
+  formatRate,
+  formatRatio,
+  formatTenths,
+  mostListed,
+  plural,
+} from "../format.ts";
+import { outliers } from "../outliers.ts";
+import { placementTable } from "../placement-table.ts";
+import { folded, type Html, html, matrix, nothing, table } from "./markup.ts";
+
+/** A member's part in a run. */
+interface Part {
+  /** As far as anybody saw, it leads now or led at the end; `led before a fault`, or nothing. */
+  readonly role: Leading | "led before a fault" | "";
+  readonly hits: readonly (MemberHit & {
+    readonly kind: string;
+    readonly actedAtMs: number;
+    readonly fromMs: number;
+  })[];
+}
+type Leading = "leader" | "leader at the end";
+type Named = Pick<MemberRow, "pod" | "group" | "ordinal">;
+type Member = MemberRow & Part;
+
+/** Members and their part, each member's rate and latency over time, and the totals as a table. */
+export function memberFigures(grid: MemberGrid, run: WholeRun, summary: Summary): Html {
+  const members = withParts(grid.rows, run.spec.endpoints, summary.faults, "leader at the end");
+  const { measureFromMs } = run;
+  const { toMs } = spanOf(grid);
+  const place = (atMs: number | null): number =>
+    atMs === null ? 1 : (atMs - measureFromMs - grid.fromMs) / (toMs - grid.fromMs);
+  const isHit = members.some(({ hits }) => hits.length > 0);
+  const map = (look: Omit<HeatMap, "rows" | "description">, measure: (cell: MemberCell) => number | null): Html =>
+    heatMap({
+      ...look,
+      description: `${plural(members.length, "row")}, one per member, over time; the table below has the totals.`,
+      keys: isHit ? [{ name: "hit, until back", color: "var(--bad)", shape: "ring" }] : [],
+      ticks: timeTicks(grid.fromMs, toMs),
+      rows: members.map(({ pod, count, failed, p50Ms, p99Ms, cells, hits }) => ({
+        name: pod,
+        hint: `${pod}: ${plural(count, "operation")} answered, ${formatCount(failed)} badly; p50 ${optional(p50Ms)}, p99 ${optional(p99Ms)}`,
+        values: cells.map(measure),
+        frames: hits.map(({ fromMs, backAtMs }) => {
+          return { from: place(fromMs), to: place(backAtMs), color: "var(--bad)", isFrame: true };
+        }),
+      })),
+    });
+  return html`${topology(members, measureFromMs)}${run.spec.endpoints.length > mostListed ? outliers(members) : nothing}
+${map(
+  { id: "memberrate", title: "Operations per second by member", family: "rate", format: formatRate },
+  ({ count }) => (count === 0 ? null : (count * 1000) / grid.widthMs),
+)}${map({ id: "memberlatency", title: "Latency p99 by member", family: "heat", format: formatMs }, ({ p99Ms }) => p99Ms)}
+<details><summary>Member data as a table</summary>
+${memberTable(members, measureFromMs)}</details>
+`;
+}
+
+/** Adds to members what faults did to them, and who leads. */
+export function withParts<Row extends Named>(
+  rows: readonly Row[],
+  endpoints: readonly Pick<Endpoint, "pod">[],
+  faults: readonly FaultEvidence[],
+  leading: Leading,
+): (Row & Part)[] {
+  const leaders = faults
+    .toSorted((a, b) => (a.actedAtMs ?? 0) - (b.actedAtMs ?? 0))
+    .flatMap(({ leaderBefore, leaderAfter }) => [leaderBefore ?? [], leaderAfter ?? []].flat());
+  const pods = endpoints.map(({ pod }) => pod);
+  const hits = faults.flatMap((fault) => {
+    const { kind, actedAtMs } = fault;
+    const fromMs = startOfFault(fault) ?? 0;
+    return actedAtMs === null ? [] : membersHit(fault, pods).map((hit) => ({ ...hit, kind, actedAtMs, fromMs }));
+  });
+  const byPod = Map.groupBy(hits, ({ pod }) => pod);
+  return rows.map((row) => ({
+    ...row,
+    role: row.pod === leaders.at(-1) ? leading : leaders.includes(row.pod) ? "led before a fault" : "",
+    hits: byPod.get(row.pod) ?? [],
+  }));
+}
+
+/** Members on a ring: who led, and who was hit. */
+export function topology(all: readonly (Named & Part)[], measureFromMs: number): Html {
+  const members = all.filter(({ ordinal }) => ordinal >= 0);
+  const groups = [...Map.groupBy(members, ({ group }) => group)].map(([group, own]) => `${own.length} × ${group}`);
+  const leader = members.find(({ role }) => role.startsWith("leader"));
+  const hit = members.filter(({ hits }) => hits.length > 0);
+  const description = [
+    `${groups.join(", ")}.`,
+    leader === undefined
+      ? "No leader was observed."
+      : `${leader.pod} ${leader.role === "leader" ? "leads" : "led at the end"}.`,
+    hit.length === 0
+      ? "No member was hit by a fault."
+      : members.length > mostListed
+        ? `Faults hit ${nameSome(hit.map(({ pod }) => pod))}.`
+        : hit.map((one) => `${one.pod}: ${partOf(one, measureFromMs)}.`).join(" "),
+  ].join(" ");
+  if (members.length > mostListed) return html`<h3>Who took part</h3>\n<p>${description}</p>`;
+  const keys: Key[] = [
+    ...(leader === undefined ? [] : [{ name: leader.role, color: "var(--line-1)", shape: "swatch" as const }]),
+    ...(hit.length === 0 ? [] : [{ name: "hit by a fault", color: "var(--bad)", shape: "ring" as const }]),
+  ];
+  const drawn = members.map((member) => ({
+    ...member,
+    isFilled: member === leader,
+    ...(member.hits.length > 0 && { color: "var(--bad)" }),
+  }));
+  const outline = drawn.flatMap(({ pod }, index) => {
+    const next = drawn[(index + 1) % drawn.length]?.pod ?? pod;
+    return next === pod ? [] : { from: pod, to: next, color: "var(--rule-strong)", width: 1 };
+  });
+  return html`<div class="head"><h3>Who took part</h3>${legend(keys)}</div>
+<div class="rings"><figure>${ring({ id: "topology", title: "Topology", description }, drawn, outline)}</figure><p>${description}</p></div>`;
+}
+
+const optional = (ms: number | null): string => (ms === null ? "none" : formatMs(ms));
+
+/** `leader at the end; kill at 4 s, back 3.2 s later` */
+export const partOf = ({ role, hits }: Part, measureFromMs: number): string =>
+  [
+    ...(role === "" ? [] : [role]),
+    ...hits.map(({ kind, actedAtMs, backAtMs }) => {
+      const back = backAtMs === null ? "not seen back" : `back ${formatMs(backAtMs - actedAtMs)} later`;
+      return `${kind} at ${formatMs(actedAtMs - measureFromMs)}, ${back}`;
+    }),
+  ].join("; ");
+
+function memberTable(members: readonly Member[], measureFromMs: number): Html {
+  const all = members.reduce((sum, { count }) => sum + count, 0);
+  return table(
+    "Operations by the member that answered last, warm-up included",
+    ["member", "group", "answered:", "share:", "failed:", "p50:", "p99:", "part"],
+    members.map((member) => [
+      member.pod,
+      member.group || "none",
+      formatCount(member.count),
+      all === 0 ? "none" : formatRatio(member.count / all, 1),
+      formatCount(member.failed),
+      optional(member.p50Ms),
+      optional(member.p99Ms),
+      partOf(member, measureFromMs),
+    ]),
+  );
+}
+
+const causes: Readonly<Record<PodChange["by"], string>> = {
+  fault: "the experiment",
+  itself: "the member itself",
+  others: "an outside change, so the run is invalid",
+};
+
+/** Changes of the network's pods, and the version of each; runs of older versions do not tell. */
+export function podTables({ members }: Summary, placed: readonly PlacedRecord[], measureFromMs: number): Html {
+  if (members === undefined) return nothing;
+  const { changes } = members;
+  const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
+  const events = table(
+    "Members that exited or were replaced, timed from the start of the measure phase",
+    ["when:", "pod", "what", "because of"],
+    changes.map(({ pod, atMs, by, what }) => [at(atMs), pod, what, causes[by]]),
+  );
+  const hasZones = placed.some(({ zone }) => zone !== null);
+  const versions = table(
+    "Pods of the network; a replacement pod has its own row",
+    ["pod", "node", ...(hasZones ? ["zone"] : []), "from:", "image", "digest"],
+    placed.flatMap(({ pod, node, zone, seenAtMs, containers }) =>
+      containers.map(({ image, digest }) => [
+        pod,
+        node ?? "none",
+        ...(hasZones ? [zone ?? "none"] : []),
+        at(seenAtMs),
+        image,
+        html`<code>${digest?.slice(0, "sha256:".length + 12) ?? "unknown"}</code>`,
+      ]),
+    ),
+  );
+  return html`${placementTable(placed)}${changes.length === 0 ? nothing : folded(changes.length, "changes of pods", events)}
+<details><summary>Versions of the members</summary>
+${versions}</details>
+`;
+}
+
+/** A table for each metric that a run has between parts of its network: the parts by each other. */
+export function scopeFigures({ system, metrics }: Summary): Html {
+  const definitions: Readonly<Record<string, Pick<AnySystem, "metrics"> | undefined>> = systems;
+  const tables = Object.entries(definitions[system]?.metrics ?? {}).flatMap(
+    ([metric, { kind, scopes = [], pairs }]) => {
+      const value = (row: string, column: string) => metrics[`${metric}.${row}.${column}`];
+      const present = scopes.filter((one) => scopes.some((other) => value(one, other) ?? value(other, one)));
+      if (pairs === undefined || present.length < 2) return [];
+      const values = present.flatMap((row) => present.flatMap((column) => value(row, column) ?? []));
+      const least = Math.min(...values);
+      const most = Math.max(...values);
+      const caption = `${metric.replaceAll("_", " ")}, by who ${pairs[0]} (rows) and who ${pairs[1]} (columns)`;
+      return matrix(caption, pairs[0], present, (row, column) => {
+        const found = value(row, column);
+        return found === undefined
+          ? undefined
+          : { text: formatMetric(kind, found), share: (found - least) / (most - least || 1) };
+      });
+    },
+  );
+  return tables.length === 0 ? nothing : html`<div class="matrices">${tables}</div>`;
+}

@@ -1,0 +1,314 @@
+import { faultTraits } from "../../../schema/faults/faults.ts";
+import type { CheckerResult, Reason, Summary } from "../../../schema/results/summary.ts";
+import type { TracesFile } from "../../../schema/results/telemetry-files.ts";
+import type { WholeRun } from "../../measured-run.ts";
+import { memberGrid, spanOf } from "../../metrics/members.ts";
+import { timeline } from "../../metrics/merge-workers.ts";
+import { placementOf } from "../../metrics/placement.ts";
+import type { Optional } from "../../results/optional-files.ts";
+import type { Analysis } from "../../summary.ts";
+import { failureAdvice, orderedReasons } from "../advice.ts";
+import { distributionFigure, endOf, type NamedOverlay, timeFigures } from "../charts/time-series.ts";
+import { traceFigures } from "../charts/trace-waterfall.ts";
+import { versionFigure } from "../charts/versions.ts";
+import { conclusion } from "../conclusion.ts";
+import { failureRows } from "../failures.ts";
+import { faultStories } from "../fault-narrative.ts";
+import { formatCount, formatMs, formatRatio, plural, sentence } from "../format.ts";
+import { figureText, headline, keyFigures, originOf } from "../headline.ts";
+import { firstViolation } from "../requirements.ts";
+import { faultsTable, operationsTable, requirementsTable, type SummaryTable } from "../tables.ts";
+import { document, renderSection, type Section } from "./document.ts";
+import { linksSection } from "./links-section.ts";
+import { folded, type Html, html, nothing, type Result, table } from "./markup.ts";
+import { memberFigures, podTables, scopeFigures } from "./members-section.ts";
+import { type Picture, pictureSection } from "./pictures.ts";
+import { ownSection } from "./system-metrics-section.ts";
+
+/** Contents of a report beside the analysis itself. */
+export interface Extras {
+  readonly overlay?: NamedOverlay | null;
+  readonly traces?: Optional<TracesFile>;
+  readonly pictures?: readonly Picture[];
+}
+
+/**
+ * The report of a run as one HTML document: no script, no request, readable on a phone, in the dark and on paper. The
+ * same analysis gives the same bytes.
+ */
+export function renderReport(
+  { data, whole, summary }: Pick<Analysis, "data" | "whole" | "summary">,
+  extras: Extras = {},
+): string {
+  const { overlay = null, traces = null, pictures = [] } = extras;
+  const run = whole !== null && whole.totals.size > 0 ? whole : null;
+  const grid = run === null ? null : memberGrid(run);
+  const points = run === null ? [] : timeline(run.workers, run.spec.phases.warmupMs);
+  const violated = firstViolation(summary)?.checker;
+  const evidence = violated && (checkerSection(violated, summary, whole) ?? plainSection(violated, summary));
+  const others = (summary.checkers ?? []).filter((result) => result !== violated);
+  const sections: (Section | null)[] = [
+    failures(summary),
+    run && { id: "time", title: "Over time", content: timeFigures(run, summary, points, overlay) },
+    run && {
+      id: "percentiles",
+      title: "Latency",
+      content: html`${distributionFigure(run, overlay)}${operations(summary)}`,
+    },
+    run &&
+      grid && {
+        id: "members",
+        title: "Members",
+        content: html`${memberFigures(grid, run, summary)}${versionFigure(summary, run.measureFromMs, spanOf(grid))}${scopeFigures(summary)}${podTables(summary, placementOf(data), run.measureFromMs)}`,
+      },
+    run && ownSection(run, summary, endOf(points)),
+    run && sampled(traces, run),
+    run && linksSection(summary, run),
+    faults(summary),
+    ...others.map((result) => checkerSection(result, summary, whole)),
+    pictureSection(pictures),
+    validity(summary),
+    circumstances(summary, data.experimentSource),
+  ];
+  return document({
+    title: `${summary.experiment}: ${summary.verdict} (${summary.run})`,
+    header: html`${opening(summary)}${evidence ? renderSection(evidence) : nothing}${figureRow(summary)}`,
+    sections: sections.filter((section) => section !== null),
+  });
+}
+
+function sampled(traces: Optional<TracesFile>, run: WholeRun): Section | null {
+  if (traces === null) {
+    return null;
+  }
+  const content =
+    "reason" in traces ? html`<p class="note">${traces.reason}</p>` : traceFigures(traces, run.measureFromMs);
+  return { id: "sampled", title: "Sampled operations", content };
+}
+
+function opening(summary: Summary): Html {
+  const { verdict } = summary;
+  const { sign, word } = headline[verdict];
+  const advice = failureAdvice(summary);
+  return html`<header class="verdict ${verdict}">
+<p class="origin">${originOf(summary)}</p>
+<h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>
+<p class="lead">${sentence(conclusion(summary))}</p>
+<div id="objectives">${shown(requirementsTable(summary))}</div>
+${reasonList(orderedReasons(summary))}
+${advice === "" ? nothing : html`<p class="advice">${withCode(advice)}</p>`}
+</header>`;
+}
+
+/** Marks the commands that a text has in backticks as code. */
+const withCode = (text: string): Html =>
+  html`${text.split("`").map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`))}`;
+
+function figureRow(summary: Summary): Html {
+  const figures = keyFigures(summary).map((one) => html`<div><dt>${one.name}</dt><dd>${figureText(one)}</dd></div>`);
+  return figures.length === 0 ? nothing : html`<dl class="figure-row">${figures}</dl>`;
+}
+
+function reasonList(reasons: readonly Reason[]): Html {
+  return reasons.length === 0
+    ? nothing
+    : html`<ul class="reasons">
+${reasons.map(({ text, fix }) => html`<li>${text} <span class="fix">${fix}</span></li>\n`)}</ul>`;
+}
+
+const shown = ({ caption, heads, rows }: SummaryTable): Html =>
+  rows.length === 0 ? nothing : table(caption, heads, rows);
+
+function operations(summary: Summary): Html {
+  const rows = Object.entries(summary.operations).map(
+    ([name, { dropped, errors_by_code: errors, service_ms: found }]) => [
+      name,
+      ...(found === null ? ["–", "–", "–"] : [found.p50, found.p99, found.max].map(formatMs)),
+      formatCount(dropped),
+      Object.entries(errors)
+        .map(([code, count]) => `${code} ${formatCount(count)}`)
+        .join(", ") || "none",
+    ],
+  );
+  return html`${shown(operationsTable(summary))}${table(
+    "Service time (from the actual send, as a closed-loop driver would report it) and errors",
+    ["operation", "p50:", "p99:", "max:", "never sent:", "errors"],
+    rows,
+  )}`;
+}
+
+function failures(summary: Summary): Section | null {
+  const rows = failureRows(summary).map(({ operation, count, reason, example }) => [
+    operation,
+    count,
+    html`<span class="quoted">${reason}</span>`,
+    example === undefined ? "–" : html`<code class="quoted">${example}</code>`,
+  ]);
+  if (rows.length === 0) return null;
+  const heads = ["operation", "failed:", "reason", "example answer"];
+  return {
+    id: "failures",
+    title: "Failures",
+    content: table("The most common failures in the measure phase", heads, rows),
+  };
+}
+
+type Seen = readonly [atMs: number | null, what: string];
+
+function faults(summary: Summary): Section | null {
+  if (summary.faults.length === 0) {
+    return null;
+  }
+  const history = summary.faults.map((fault, position) => {
+    const { actedAtMs } = fault;
+    const after = (ms: number | null | undefined, what: string): Seen[] =>
+      ms == null || actedAtMs === null ? [] : [[actedAtMs + ms, what]];
+    const events: Seen[] = [
+      [actedAtMs, fault.leaderBefore === null ? "injected" : `injected; leader was ${fault.leaderBefore}`],
+      ...fault.members.flatMap(({ pod, goneAtMs, readyAtMs, down, endedByCrash }): Seen[] => [
+        [goneAtMs, `${pod} ${faultTraits[fault.kind].state}`],
+        ...(down === undefined ? [] : [[down.untilMs, `${pod} allowed to start`] satisfies Seen]),
+        [readyAtMs, `${pod} ${endedByCrash ? "crashed by another fault" : faultTraits[fault.kind].back}`],
+      ]),
+      ...(fault.answers ?? []).map(({ atMs, pod, text }): Seen => [atMs, `${pod} ${text}`]),
+      ...leaderEvents(fault),
+      ...fault.observations.map(({ atMs, what }): Seen => [atMs, what]),
+      ...after(fault.failover_ms, "writes back to normal"),
+      ...after(fault.clients?.ms, "writes back to normal, including at members that were cut off"),
+    ];
+    const ordered = [...events].sort(([a], [b]) => (a ?? Infinity) - (b ?? Infinity));
+    const all = table(
+      `Fault ${position + 1}, timed from its injection`,
+      ["when", "event"],
+      ordered.map(([atMs, what]) => [
+        atMs === null || actedAtMs === null
+          ? "not seen"
+          : `${atMs < actedAtMs ? "-" : "+"}${formatMs(Math.abs(atMs - actedAtMs))}`,
+        what,
+      ]),
+    );
+    return folded(ordered.length, `events of fault ${position + 1}`, all);
+  });
+  const content = html`${faultStories(summary).map((story) => html`<p>${story}</p>\n`)}${shown(faultsTable(summary))}
+${meanwhile(summary)}
+${history}
+<p class="note">Failover is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for failover; they do count as disturbed writes.</p>`;
+  return { id: "faults", title: "Faults", content };
+}
+
+/** A successor is expected only if the fault took the leader down. */
+function leaderEvents({
+  kind,
+  members,
+  leaderBefore,
+  leaderAfter,
+  leaderAfterAtMs,
+}: Summary["faults"][number]): Seen[] {
+  if (leaderAfter !== null) return [[leaderAfterAtMs, `${leaderAfter} is the leader`]];
+  const isLeaderDown = faultTraits[kind].isAway && members.some(({ pod }) => pod === leaderBefore);
+  return isLeaderDown ? [[null, "another leader"]] : [];
+}
+
+/** The network while each fault lasted. */
+function meanwhile({ faults: all }: Summary): Html {
+  const rows = all.flatMap(({ kind, meanwhile: found, failover }, position) => {
+    if (found == null) return [];
+    const { lasted_ms, operations: due, failed } = found;
+    return [
+      [
+        `${position + 1}: ${kind}`,
+        formatMs(lasted_ms),
+        formatCount(due),
+        failed === 0 ? "none" : `${formatCount(failed)} (${formatRatio(failed / due, 1)})`,
+        failover.threshold_ms === null ? "unknown" : formatMs(failover.threshold_ms),
+      ],
+    ];
+  });
+  return shown({
+    caption: "Operations during each fault, until links were restored or members were ready again",
+    heads: ["fault", "lasted:", "operations due:", "failed:", "late threshold:"],
+    rows,
+  });
+}
+
+/** Returns the section that a checker draws, or else a plain one. */
+function checkerSection(result: CheckerResult, summary: Summary, whole: WholeRun | null): Section | null {
+  const { name, title } = result;
+  const { judgement } = whole?.checked.find(({ checker }) => checker.name === name) ?? {};
+  if (judgement?.section === undefined) return plainSection(result, summary);
+  const content = judgement.section(summary);
+  return content && { id: name, title, content };
+}
+
+/** Returns a section made of a checker's text, violations and tables, or null if it has none. */
+function plainSection({ name, title, text, violations, tables }: CheckerResult, summary: Summary): Section | null {
+  const texts = text === undefined ? violations.map((one) => one.text) : [text];
+  const isUnproved = summary.properties?.some(({ checker, state }) => checker === name && state !== "held");
+  const state = violations.length > 0 ? "bad" : isUnproved ? "open" : "good";
+  const lines = texts.map((line) => html`<p>${{ state, text: `${sentence(line)}.` }}</p>\n`);
+  const all = [...violations.flatMap(({ proof }) => proof ?? []), ...tables].map(shown);
+  return lines.length + all.length === 0 ? null : { id: name, title, content: html`${lines}${all}` };
+}
+
+const outcomes: Readonly<Record<Summary["checks"][number]["outcome"], Result>> = {
+  passed: { state: "good", text: "passed" },
+  warned: { state: "doubt", text: "warning" },
+  failed: { state: "bad", text: "failed" },
+  skipped: { state: "open", text: "skipped" },
+};
+
+function validity(summary: Summary): Section {
+  const answers = summary.checks.map(
+    (check) => html`<li>${outcomes[check.outcome]}
+<span class="question">${check.title}</span> <span class="measured">${check.text}</span></li>\n`,
+  );
+  const content = html`<ul class="checks">
+${answers}</ul>
+${summary.warnings.length === 0 ? nothing : html`<h3 class="note">Warnings, which do not make the run invalid</h3>${reasonList(summary.warnings)}`}`;
+  return { id: "validity", title: "Is this run valid?", content };
+}
+
+function circumstances(summary: Summary, source: string | null): Section {
+  const { environment, phases, run, system, target, workers, arrival } = summary;
+  const versions = Object.entries(environment?.versions ?? {}).map(([name, version]) => `${name} ${version}`);
+  const how: Readonly<Record<string, string | null>> = {
+    run,
+    system,
+    target,
+    phases:
+      phases &&
+      `warm-up ${formatMs(phases.warmup_ms)}, measure ${formatMs(phases.measure_ms)}, cool-down up to ${formatMs(phases.cooldown_ms)}`,
+    drivers: workers === null ? null : `${plural(workers, "worker")}, ${arrival ?? "unknown"} arrival`,
+    Kubernetes: environment && `${environment.kubernetes}, context ${environment.context}`,
+    NetworkPolicy: environment && (environment.networkPolicyEnforced ? "enforced" : "not enforced by this cluster"),
+    versions: versions.join(", ") || null,
+  };
+  const facts = Object.entries(how).flatMap(([name, value]) =>
+    value === null ? [] : html`<dt>${name}</dt><dd>${value}</dd>\n`,
+  );
+  const content = html`<dl class="facts">${facts}</dl>
+${
+  environment === null
+    ? html`<p class="note">The environment was not recorded.</p>`
+    : html`${table(
+        "Nodes",
+        ["node", "CPU", "memory", "kernel", "system", "runtime"],
+        environment.nodes.map((node) => [node.name, node.cpu, node.memory, node.kernel, node.os, node.runtime]),
+      )}${table(
+        "Images",
+        ["image", "reference", "digest"],
+        environment.images.map((image) => [image.name, image.image, html`<code>${image.digest ?? "unknown"}</code>`]),
+      )}`
+}
+${
+  source === null
+    ? nothing
+    : html`<details><summary>The experiment as written</summary>
+<pre tabindex="0">${source}</pre></details>`
+}
+<details><summary>What the numbers mean</summary>
+<p>Latency runs from the moment an operation was due, not from when it was sent, so that a driver held up by a slow network cannot hide the wait. Percentiles come from histograms merged over all workers, or from the events themselves; none is an average of percentiles. They are exact to 0.1 %.</p>
+<p>Offered counts operations due in the measure phase; achieved counts those that succeeded in it. The success ratio is relative to the offered operations, so operations that were never sent lower it.</p>
+</details>`;
+  return { id: "where", title: "How and where it ran", content };
+}

@@ -1,0 +1,78 @@
+import type { LogLine } from "../../../schema/logs/member-logs.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
+import type { WholeRun } from "../../measured-run.ts";
+import { numberOf, seriesOf } from "../../metrics/promql.ts";
+import { type Chart, figure, timeAxis } from "../charts/line-chart.ts";
+import { looks, timeLayer } from "../charts/time-series.ts";
+import { formatMetric, plural } from "../format.ts";
+import type { Section } from "./document.ts";
+import { type Html, html, table } from "./markup.ts";
+
+/** Lines of a chart that can be told from each other. */
+const mostLines = 12;
+
+/**
+ * Charts of the members' own metrics, and the lines of theirs that objectives count.
+ *
+ * @param toMs End of the charts over time, ms after the measure phase began
+ */
+export function ownSection(run: WholeRun, summary: Summary, toMs: number): Section | null {
+  const { observe, objectives } = run.experiment;
+  const charts = Object.entries(observe.charts ?? {});
+  const drawn = new Set(charts.map(([, promql]) => promql));
+  const judged = objectives.flatMap(({ promql }) => (promql === undefined || drawn.has(promql) ? [] : promql));
+  const figures = [...charts, ...[...new Set(judged)].map((promql) => [promql, promql] as const)].flatMap(
+    ([title, promql], index) => chartOf({ id: `own-${index}`, title, promql, toMs }, run, summary) ?? [],
+  );
+  const lines = run.logged.filter(({ count }) => count > 0);
+  if (figures.length + lines.length === 0) return null;
+  const tables = lines.map(({ log, count, first }) =>
+    table(
+      `${plural(count, "line")} with /${log}/${count > first.length ? `, of which the first ${first.length}` : ""}`,
+      ["when:", "member", "line", "fault before it"],
+      first.map((line) => [
+        when(line.atMs, run),
+        line.pod,
+        html`<code>${line.text}</code>`,
+        faultBefore(line, summary),
+      ]),
+    ),
+  );
+  return { id: "own", title: "Application metrics and logs", content: html`${figures.map(figure)}${tables}` };
+}
+
+interface Wanted {
+  readonly id: string;
+  readonly title: string;
+  readonly promql: string;
+  readonly toMs: number;
+}
+
+function chartOf({ id, title, promql, toMs }: Wanted, run: WholeRun, summary: Summary): Chart | undefined {
+  const { warmupMs } = run.spec.phases;
+  const series = seriesOf(promql, run.observed).map(({ labels, points }, index) => ({
+    name: Object.values(labels).join(" ") || "value",
+    ...(looks[index % looks.length] ?? looks[0]),
+    points: points
+      .map(([atMs, value]) => [(atMs - run.measureFromMs) / 1000, numberOf(value)] as const)
+      .filter(([at, value]) => at <= toMs / 1000 && Number.isFinite(value)),
+  }));
+  if (series.every(({ points }) => points.length === 0)) return undefined;
+  const more = series.length > mostLines ? ` The first ${mostLines} of ${series.length} are drawn.` : "";
+  return {
+    id,
+    title,
+    description: `${promql}, as Prometheus evaluated it every 5 s.${more}`,
+    x: timeAxis(-warmupMs, toMs),
+    y: { format: (value) => formatMetric("value", value) },
+    series: series.slice(0, mostLines),
+    ...timeLayer(summary, run, toMs),
+  };
+}
+
+const when = (atMs: number, { measureFromMs }: WholeRun): string => `${((atMs - measureFromMs) / 1000).toFixed(1)} s`;
+
+function faultBefore({ atMs }: LogLine, { faults }: Summary): Html | string {
+  const last = faults.findLastIndex(({ actedAtMs }) => actedAtMs !== null && actedAtMs <= atMs);
+  return last < 0 ? "none" : `${last + 1}: ${faults[last]?.kind}`;
+}

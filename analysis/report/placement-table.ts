@@ -1,0 +1,22 @@
+import { nameSome } from "../../schema/errors.ts";
+import { firstPods, type PlacedRecord } from "../metrics/placement.ts";
+import { formatCount } from "./format.ts";
+import { type Html, nothing, table } from "./html/markup.ts";
+
+/** The members of each node and zone when the run began; nothing if all were in the same place. */
+export function placementTable(placed: readonly PlacedRecord[]): Html {
+  const places = [...Map.groupBy(firstPods(placed), ({ node, zone }) => `${zone} ${node}`)];
+  if (places.length < 2) return nothing;
+  return table(
+    "Where the members ran when the load began",
+    ["zone", "node", "members:", "pods"],
+    places
+      .sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true }))
+      .map(([, pods]) => [
+        pods[0]?.zone ?? "none",
+        pods[0]?.node ?? "none",
+        formatCount(pods.length),
+        nameSome(pods.toSorted((one, other) => (one.ordinal ?? 0) - (other.ordinal ?? 0)).map(({ pod }) => pod)),
+      ]),
+  );
+}

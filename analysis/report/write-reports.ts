@@ -1,0 +1,84 @@
+import { existsSync } from "node:fs";
+import { basename, join } from "node:path";
+import { refusal } from "../../schema/errors.ts";
+import { makeBaseline, overlayOfBaseline } from "../compare/baseline.ts";
+import { readRunRecord } from "../compare/runs.ts";
+import { readTraces } from "../results/optional-files.ts";
+import { readSummary } from "../stored-summary.ts";
+import type { Analysis } from "../summary.ts";
+import { writeAtomically } from "../write-atomically.ts";
+import type { NamedOverlay } from "./charts/time-series.ts";
+import { renderAnalysis } from "./html/analysis-page.ts";
+import { renderIndex } from "./html/index-page.ts";
+import { readPictures } from "./html/pictures.ts";
+import { renderReport } from "./html/run-page.ts";
+import { renderJunit } from "./junit.ts";
+import { renderMarkdown } from "./markdown.ts";
+
+/** Names of a run's reports by format. */
+export const reportFiles = {
+  html: "report.html",
+  markdown: "report.md",
+  junit: "junit.xml",
+  analysis: "analysis.html",
+} as const;
+export type ReportFormat = keyof typeof reportFiles;
+
+/**
+ * Writes `report.html`, `report.md`, `junit.xml` and `analysis.html` into a run folder, replacing earlier ones, each in
+ * one step. Reports of results that can no longer be read stay as they are.
+ *
+ * @param overlay Runs to draw behind this one.
+ * @returns The path of each.
+ * @throws InputError when there is no such folder.
+ */
+export async function writeReports(
+  runFolder: string,
+  analysis: Analysis,
+  overlay: NamedOverlay | null = null,
+): Promise<Record<ReportFormat, string>> {
+  const isLost = analysis.whole === null && analysis.summary !== analysis.anew;
+  const texts: Record<ReportFormat, string> = {
+    html: renderReport(analysis, {
+      overlay,
+      traces: await readTraces(runFolder),
+      pictures: await readPictures(runFolder),
+    }),
+    markdown: renderMarkdown(analysis.summary),
+    junit: renderJunit(analysis.summary),
+    analysis: renderAnalysis(`${analysis.summary.experiment}/${analysis.summary.run}`, analysis.whole),
+  };
+  const files = Object.entries(texts).map(async ([format, text]) => {
+    const file = join(runFolder, reportFiles[format as ReportFormat]);
+    if (!isLost || !existsSync(file)) await writeAtomically(file, text);
+    return [format, file];
+  });
+  return Object.fromEntries(await Promise.all(files));
+}
+
+/**
+ * Runs put together as something to draw behind another.
+ *
+ * @throws InputError when one is not there or its results are damaged.
+ */
+export async function overlayOfRuns(name: string, runFolders: readonly string[]): Promise<NamedOverlay> {
+  const runs = await Promise.all(runFolders.map(readRunRecord));
+  const damaged = runFolders.find((_, index) => runs[index]?.workers.length === 0);
+  if (damaged !== undefined) throw refusal(damaged, "its results are damaged.", "Choose a run with intact results.");
+  return { name, ...overlayOfBaseline(makeBaseline("overlay", runs, new Date(0))) };
+}
+
+/**
+ * Writes `index.html` into an experiment's folder: its runs, their verdicts, and how the key figures went.
+ *
+ * @param runFolders The runs, oldest first.
+ * @returns The path of the page.
+ */
+export async function writeIndex(experimentFolder: string, runFolders: readonly string[]): Promise<string> {
+  const runs = await Promise.all(
+    runFolders.map(async (folder) => ({ folder: basename(folder), summary: await readSummary(folder) })),
+  );
+  const file = join(experimentFolder, "index.html");
+  await writeAtomically(file, renderIndex(basename(experimentFolder), runs));
+  return file;
+}

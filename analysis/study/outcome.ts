@@ -1,0 +1,160 @@
+import type { Verdict } from "../../schema/results/summary.ts";
+import { survived } from "../../schema/study/fault-search.ts";
+import { type SearchRange, searchRange } from "../../schema/study/quantities.ts";
+import {
+  combinationsOf,
+  failuresOf,
+  isAt,
+  type Settings,
+  type StudyRecord,
+  type StudyRun,
+  settingsText,
+} from "../../schema/study/record.ts";
+import { searchLead, searchText } from "../fault-search/text.ts";
+import { formatRatio, plural } from "../report/format.ts";
+import { confidence, type SearchResult, search, trialsOf } from "./limit-search.ts";
+
+/** `inconclusive`: a search ended without an answer, or runs are missing. */
+export type StudyOutcome = "pass" | "fail" | "invalid" | "inconclusive";
+
+/** The runs of one combination of `vary`. */
+export interface Group {
+  readonly settings: Settings;
+  readonly runs: readonly StudyRun[];
+  /** Absent where nothing is searched. */
+  readonly limit?: Limit;
+}
+
+/** The answer of a search, and the reasons why it is no higher. */
+export interface Limit extends SearchResult {
+  readonly text: string;
+  /** Objectives missed in the lowest failed run above it, or checks that made runs there invalid. */
+  readonly broke: readonly string[];
+  readonly invalid: boolean;
+}
+
+export const groupsOf = (record: StudyRecord): Group[] =>
+  combinationsOf(record.vary).map((settings) => {
+    const runs = record.runs.filter(isAt(settings));
+    const limit = limitOf(record, runs);
+    return { settings, runs, ...(limit === undefined ? {} : { limit }) };
+  });
+
+function limitOf({ find }: StudyRecord, runs: readonly StudyRun[]): Limit | undefined {
+  const range = find === undefined ? null : searchRange(find);
+  if (range === null) return undefined;
+  const result = search(trialsOf(runs, range), range);
+  const placeOf = ({ settings }: StudyRun): number => Number.parseFloat(settings[range.most] ?? "");
+  const [first] = runs
+    .filter((run) => run.verdict !== "pass" && placeOf(run) >= result.low)
+    .sort((a, b) => placeOf(a) - placeOf(b) || Number(a.verdict === "invalid") - Number(b.verdict === "invalid"));
+  const failed = first === undefined ? [] : failuresOf(first);
+  const invalid = first?.verdict === "invalid";
+  return { ...result, text: limitText(result, range), broke: invalid ? first.against : failed, invalid };
+}
+
+function limitText({ state, low, high }: SearchResult, { from, to, text }: SearchRange): string {
+  switch (state) {
+    case "found":
+      return `${text(low)} to ${text(high)}`;
+    case "all":
+      return `at least ${text(to)}`;
+    case "none":
+      return `under ${text(from)}`;
+    case "searching":
+    case "open":
+      return `${text(low)} to ${text(high)}, not settled yet`;
+  }
+}
+
+/** Reasons why a limit is no higher, in words. */
+export function brokeText({ state, broke, invalid }: Limit): string {
+  if (broke.length === 0) return state === "all" ? "nothing" : "unknown";
+  return invalid ? `runs were invalid (${broke.join(", ")})` : `${broke.join(", ")} missed`;
+}
+
+/** The verdict on a study: of its runs, or of its searches. */
+export function studyOutcome(record: StudyRecord): StudyOutcome {
+  if (record.found !== undefined) return searchOutcome(record);
+  const groups = groupsOf(record);
+  if (groups.some(({ runs }) => runs.length > 0 && runs.every(({ verdict }) => verdict === "invalid")))
+    return "invalid";
+  const states = groups.flatMap(({ limit }) => limit?.state ?? []);
+  if (states.length > 0) {
+    const isOpen = states.some((state) => state === "searching" || state === "open");
+    return states.includes("none") ? "fail" : isOpen ? "inconclusive" : "pass";
+  }
+  return record.runs.some(({ verdict }) => verdict === "fail") ? "fail" : "pass";
+}
+
+/** A fault search passes only if it has no finding and the network survived a fault. */
+function searchOutcome({ found = [], runs }: StudyRecord): StudyOutcome {
+  if (found.length > 0) return "fail";
+  return runs.some(({ seen }) => survived(seen)) ? "pass" : "invalid";
+}
+
+/** The result of a study in a sentence. */
+export function leadOf(record: StudyRecord): string {
+  if (record.found !== undefined) return searchLead(record);
+  const groups = groupsOf(record);
+  const count = (wanted: StudyRun["verdict"]): number => record.runs.filter(({ verdict }) => verdict === wanted).length;
+  const invalid = count("invalid") === 0 ? "" : `, ${count("invalid")} invalid`;
+  const runs = `${plural(record.runs.length, "run")}: ${count("pass")} passed, ${count("fail")} failed${invalid}`;
+  const [only, second] = groups;
+  if (only?.limit === undefined)
+    return [`${plural(groups.length, "combination")}, ${runs}.`, ...twinSentences(record)].join(" ");
+  if (second !== undefined)
+    return `${plural(groups.length, "search", "searches")} for the highest ${record.find?.most}, ${runs}.`;
+  return `The highest ${record.find?.most} that meets all objectives: ${only.limit.text}. Above it, ${brokeText(only.limit)}. ${runs}.`;
+}
+
+/** Returns a sentence for each number and weight of twins: which violations the valid runs had. */
+function twinSentences({ runs }: StudyRecord): string[] {
+  const valid = runs
+    .flatMap(({ verdict, twins, violations = [] }) => (twins && verdict !== "invalid" ? { ...twins, violations } : []))
+    .sort((one, other) => one.share - other.share);
+  const groups = Map.groupBy(
+    valid,
+    ({ count, share }) =>
+      `With ${plural(count, "Byzantine validator")} (${formatRatio(Number(share.toFixed(3)))} of the voting weight)`,
+  );
+  return [...groups].map(([twins, own]) => {
+    const kinds = own.flatMap(({ violations }) => violations);
+    const counts = [...Map.groupBy(kinds, String)].map(
+      ([kind, { length }]) => `${kind.replaceAll("-", " ")} in ${length} of`,
+    );
+    const total = plural(own.length, "run");
+    return `${twins}: ${(counts.length > 0 ? counts : ["no violation in"]).map((text) => `${text} ${total}`).join(", ")}.`;
+  });
+}
+
+/** The note under every range. */
+export const confidenceText = `A range contains the true limit in ${formatRatio(confidence)} of searches; at the limit, half of all runs meet their objectives.`;
+
+/** A study for a terminal: a line for each combination. */
+export function studyText(record: StudyRecord): string {
+  if (record.found !== undefined) return searchText(record);
+  const lines = groupsOf(record).map(({ settings, runs, limit }) => {
+    const signs = runs.map(({ verdict }) => verdict);
+    const found = limit === undefined ? countText(signs) : `${limit.text}; above it, ${brokeText(limit)}`;
+    return `  ${[shownSettings(settings), found].filter((part) => part !== "").join(": ")}`;
+  });
+  return [leadOf(record), "", ...lines, ...(record.find === undefined ? [] : ["", confidenceText])].join("\n");
+}
+
+/** `2 pass, 1 fail`. */
+export const countText = (verdicts: readonly Verdict[]): string =>
+  [...new Set(verdicts)].map((one) => `${verdicts.filter((other) => other === one).length} ${one}`).join(", ") ||
+  "no run yet";
+
+/** A value of `vary` as people read it: without the signs of JSON, except that `[0]` must not read as the number 0. */
+export const valueText = (text: string): string =>
+  /^\[\d[\d,]*\]$/.test(text)
+    ? text.replaceAll(",", ", ")
+    : /^[[{]/.test(text)
+      ? text.replaceAll(/["{}[\]]/g, "").replaceAll(/[:,]/g, "$& ") || "none"
+      : text;
+
+/** Settings of a run as people read them. */
+export const shownSettings = (settings: Settings): string =>
+  settingsText(Object.fromEntries(Object.entries(settings).map(([path, value]) => [path, valueText(value)])));

@@ -1,0 +1,62 @@
+import type { Command } from "commander";
+import { systemVerbs } from "./system-commands.ts";
+
+/** The commands as `--help` lists them: group heading, then usage and description. */
+export const verbGroups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "Get started:": {
+    "new [options] [system]": "create a project with an example experiment",
+    "doctor [options] [experiment...]": "check this machine and the cluster target",
+  },
+  "Run experiments:": {
+    "run [options] <experiment...>": "deploy, run and judge an experiment (exit code 0 pass, 1 fail, 2 invalid)",
+    "rerun [options] <run>": "repeat a run with the same seed and cluster, and list what differs",
+    "study [options] <file>": "sweep parameters, find the highest passing value, or search for faults (resumable)",
+    "bisect [options] <experiment>": "find the first image that regressed (exit code 0 none, 1 found, 5 inconclusive)",
+    "watch [options] [experiment]": "watch a run in progress; Ctrl-C does not stop the run",
+    "collect [options] <run>": "collect and judge a run whose command was killed (same exit codes as run)",
+  },
+  "Analyze results:": {
+    "results [options] [experiment]": "list runs and their verdicts",
+    "ui [options] [run]": "open the web UI: live runs, past runs and comparisons",
+    "report [options] <run>": "regenerate a run's summary and report from its raw results",
+    "logs [options] <run>": "print a run's member logs in time order (requires observe.logs)",
+    "sql [options] <run...>": "query raw results with DuckDB SQL (read-only)",
+    "compare [options] <runs...>":
+      "compare runs with a baseline (exit code 0 pass, 1 regression, 2 invalid runs, 5 more runs needed)",
+    "baseline <command>": "save and manage baselines for compare",
+  },
+  "Manage deployed networks:": {
+    "preview [options] <experiment...>": "show what up would create or change",
+    "up [options] <experiment...>": "deploy an experiment's network without running its workload",
+    "status [options] <experiment>": "show the readiness and connections of a network's members",
+    "open [options] <page> [experiment]": "open a network's web page, a dashboard or a run's report",
+    ...systemVerbs,
+    "destroy [options] <experiment>": "destroy a network and its data; collected results are kept",
+    "gc [options]": "list and delete expired and orphaned networks",
+  },
+  "Manage clusters and images:": {
+    "local <command>": "manage the embedded Kubernetes cluster",
+    "kind <command>": "manage the kind cluster that --target kind creates",
+    "images <command>": "list, build, push and verify images (tagged by content hash)",
+  },
+  "Integrate with other tools:": {
+    "render [options] <experiment...>": "write an experiment's Kubernetes manifests; needs no cluster",
+    "init [options] <experiment...>": "create an experiment's stack and root secret for the pulumi CLI",
+    "env [options]": 'print environment variables for the pulumi CLI: eval "$(npx orrery env)"',
+    "ci <command>": "run experiments in a CI job, and preview what a pull request changes",
+    "conformance [options] <system> <url>":
+      "test the operations of a system or an experiment file against a running server",
+    "schema [options]": "print the JSON Schema of experiments, including systems from orrery.config.ts",
+    "crd [options]": "print CRDs for Keramik's Network and Simulation (validation only, no controller)",
+  },
+};
+
+export const verbNames = Object.values(verbGroups)
+  .flatMap(Object.keys)
+  .map((usage) => usage.split(" ", 1).join());
+
+/** Loads a command from the file of the same name in `commands/`. */
+export async function loadVerb(name: string): Promise<Command> {
+  const { command }: { readonly command: Command } = await import(`./commands/${name}.ts`);
+  return command.name(name);
+}

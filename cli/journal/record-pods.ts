@@ -1,0 +1,72 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { CoreV1Api, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
+import { networkSelector } from "../../schema/network/member-pods.ts";
+import type { MemberPod } from "../../schema/results/journal.ts";
+import { isMember, lastingStatuses } from "../../workloads/conductor/pod.ts";
+import { isReady } from "../cluster/pods.ts";
+import type { RunJournal } from "./journal.ts";
+
+/** Shortest pause between two looks; long answers make it longer, so that looking takes no more than a fiftieth of the time. */
+const pauseMs = 3_000;
+const tailLines = 12;
+
+type Api = Pick<CoreV1Api, "listNamespacedPod" | "readNamespacedPodLog">;
+
+/** Writes the pods of a network into the journal of a run until told to stop, with the last lines of programs that end. */
+export async function notePods(api: Api, namespace: string, journal: Pick<RunJournal, "note">, stop: AbortSignal) {
+  const look = podNotes(api, namespace, journal);
+  while (!stop.aborted) {
+    const beganMs = performance.now();
+    await look().catch(() => undefined); // a cluster that does not answer is told by those who need it
+    await delay(Math.max(pauseMs, 50 * (performance.now() - beganMs)), undefined, { signal: stop }).catch(
+      () => undefined, // told to stop
+    );
+  }
+}
+
+/** A look at the pods that notes what is new. */
+export function podNotes(api: Api, namespace: string, { note }: Pick<RunJournal, "note">, sinceMs = Date.now()) {
+  const told = new Set<string>();
+  let known = "";
+  return async (): Promise<void> => {
+    // From the API server's memory: nothing here depends on the last instant.
+    const { items } = await api.listNamespacedPod({ namespace, labelSelector: networkSelector, resourceVersion: "0" });
+    const pods = items.map(memberPod);
+    const now = JSON.stringify(pods);
+    if (now !== known) note({ pods });
+    known = now;
+    for (const pod of items) {
+      for (const status of lastingStatuses(pod).filter(isMember)) {
+        const end = status.state?.terminated ?? status.lastState?.terminated;
+        const key = `${pod.metadata?.uid} ${status.name} ${end?.containerID}`;
+        if (end === undefined || !(Number(end.finishedAt) >= sinceMs) || told.has(key)) continue;
+        told.add(key);
+        const how = `${end.reason ?? "ended"}, exit code ${end.exitCode}`;
+        note({ ended: { pod: pod.metadata?.name ?? "", how, lines: await lastLines(api, pod, status) } });
+      }
+    }
+  };
+}
+
+function memberPod({ metadata, spec, status }: V1Pod): MemberPod {
+  const containers = lastingStatuses({ spec, status }).filter(isMember);
+  return {
+    pod: metadata?.name ?? "",
+    image: spec?.containers.find(isMember)?.image ?? "",
+    isReady: isReady({ status } as V1Pod) && metadata?.deletionTimestamp === undefined,
+    phase: metadata?.deletionTimestamp === undefined ? (status?.phase ?? "Unknown") : "Terminating",
+    restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
+  };
+}
+
+/** Empty where the container is gone with its log. */
+async function lastLines(
+  api: Api,
+  { metadata }: V1Pod,
+  { name: container, state }: V1ContainerStatus,
+): Promise<string> {
+  const { name = "", namespace = "" } = metadata ?? {};
+  const previous = state?.terminated === undefined;
+  const log = await api.readNamespacedPodLog({ name, namespace, container, previous, tailLines }).catch(() => "");
+  return log.trimEnd();
+}

@@ -1,0 +1,131 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { KubeConfig } from "@kubernetes/client-node";
+import { z } from "zod";
+import { ports } from "../../../components/observability/names.ts";
+import { messageOf, RunFailure } from "../../../schema/errors.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import {
+  type Span,
+  type TracesFile,
+  tracesFileSchema,
+  tracesKept,
+  tracesVersion,
+} from "../../../schema/results/telemetry-files.ts";
+import { askProxied } from "../../cluster/cluster-client.ts";
+import { collectMetrics, type ObservedRun } from "./metrics.ts";
+
+/** Asks a part something and answers with what it says. */
+export type Ask = (part: "prometheus" | "jaeger", path: string) => Promise<unknown>;
+
+/** Asks the parts of a namespace through the API server; an answer that is not 200 throws a RunFailure. */
+export function askThrough(config: KubeConfig, namespace: string): Ask {
+  return async (part, path) => {
+    const place = { namespace, kind: "services", name: part, port: ports[part] } as const;
+    const { status, body } = await askProxied(config, place, { path: `/${path}` });
+    if (status !== 200) {
+      throw new RunFailure(`${part} answered ${status} for ${path}: ${body.toString().slice(0, 300)}`);
+    }
+    return JSON.parse(body.toString()) as unknown;
+  };
+}
+
+/**
+ * Saves the series and traces of Prometheus and Jaeger as files of a run's folder. What cannot be had is left out and said;
+ * a run whose objectives need it is invalid then.
+ *
+ * @param pauseMs Between two questions for traces, which take about three seconds from driver to store
+ */
+export async function observedFiles(
+  ask: Ask,
+  experiment: Pick<Experiment, "observe" | "network" | "objectives" | "faults">,
+  run: ObservedRun,
+  warn: (text: string) => void,
+  pauseMs = 1_500,
+): Promise<Record<string, string>> {
+  const { observe } = experiment;
+  const files: Record<string, string> = {};
+  const keep = async (file: string, make: () => Promise<unknown>, indent = 1) => {
+    try {
+      files[file] = `${JSON.stringify(await make(), null, indent)}\n`;
+    } catch (error) {
+      warn(`${file} was not saved: ${messageOf(error)}`);
+    }
+  };
+  if (observe.traces !== undefined) await keep("traces.json", () => tracesOf(ask, run, pauseMs));
+  if (observe.prometheus) {
+    const query = (path: string) => ask("prometheus", path);
+    await keep("metrics.json", () => collectMetrics(query, experiment, run, warn, pauseMs / 3), 0);
+  }
+  return files;
+}
+
+/** The part of Jaeger's answer that is read; cmd/query/app, `structuredResponse`. */
+const jaegerAnswer = z.object({
+  data: z.array(
+    z.object({
+      traceID: z.string(),
+      spans: z.array(
+        z.object({
+          spanID: z.string(),
+          operationName: z.string(),
+          processID: z.string(),
+          startTime: z.number(),
+          duration: z.number(),
+          references: z.array(z.object({ refType: z.string(), spanID: z.string() })),
+          tags: z.array(z.object({ key: z.string(), value: z.unknown() })),
+        }),
+      ),
+      processes: z.record(z.string(), z.object({ serviceName: z.string() })),
+    }),
+  ),
+});
+type JaegerTrace = z.output<typeof jaegerAnswer>["data"][number];
+
+/** Asked until two answers in a row are of one size. */
+async function tracesOf(ask: Ask, { run, window }: ObservedRun, pauseMs: number): Promise<TracesFile> {
+  const query = new URLSearchParams({
+    service: "orrery-driver",
+    limit: String(tracesKept),
+    start: String(Math.floor(window.fromMs * 1000)),
+    end: String(Math.ceil((window.toMs + 60_000) * 1000)),
+  });
+  let traces: JaegerTrace[] = [];
+  for (let attempt = 0; attempt < 10; attempt += 1) {
+    const before = spanCount(traces);
+    traces = jaegerAnswer.parse(await ask("jaeger", `api/traces?${query}`)).data;
+    if (traces.length > 0 && spanCount(traces) === before) break;
+    await delay(pauseMs);
+  }
+  const kept = traces.map((trace) => ({ id: trace.traceID, spans: spansOf(trace) }));
+  const byStart = kept.sort((left, right) => (left.spans[0]?.startUs ?? 0) - (right.spans[0]?.startUs ?? 0));
+  return tracesFileSchema.parse({ schema: tracesVersion, run, traces: byStart });
+}
+
+const spanCount = (traces: readonly JaegerTrace[]): number =>
+  traces.reduce((count, { spans }) => count + spans.length, 0);
+
+/** The spans of a trace by start; a parent that is not among them is none. */
+function spansOf({ spans, processes }: JaegerTrace): Span[] {
+  const ids = new Set(spans.map(({ spanID }) => spanID));
+  return spans
+    .map((span) => {
+      const parent = span.references.find(({ refType, spanID }) => refType === "CHILD_OF" && ids.has(spanID));
+      const attributes = Object.fromEntries(
+        span.tags.flatMap(({ key, value }) => (isPlain(value) ? [[key, value]] : [])),
+      );
+      return {
+        id: span.spanID,
+        parent: parent?.spanID ?? null,
+        service: processes[span.processID]?.serviceName ?? "",
+        operation: span.operationName,
+        startUs: span.startTime,
+        durationUs: span.duration,
+        failed: attributes.error === true || attributes["otel.status_code"] === "ERROR",
+        attributes,
+      };
+    })
+    .sort((left, right) => left.startUs - right.startUs);
+}
+
+const isPlain = (value: unknown): value is string | number | boolean =>
+  typeof value === "string" || typeof value === "number" || typeof value === "boolean";

@@ -1,0 +1,71 @@
+import { join } from "node:path";
+import { experimentNames, uncollectedRuns } from "../../analysis/results/run-folders.ts";
+import { readSummary } from "../../analysis/stored-summary.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import { journalOf } from "../journal/journal.ts";
+import { JournalReader, pulse } from "./follow-journal.ts";
+import type { Links } from "./links.ts";
+import { newMemory, nobodyRuns, type Parts, partsOf } from "./live-page.ts";
+import type { RunName } from "./run-names.ts";
+
+interface Followed {
+  readonly journal: JournalReader;
+  readonly memory: ReturnType<typeof newMemory>;
+  summary?: Summary | undefined;
+}
+
+/** The newest run whose command is there. */
+export async function runUnderWay(results: string): Promise<RunName | undefined> {
+  const all = (await experimentNames(results)).map(async (experiment) =>
+    (await uncollectedRuns(results, experiment)).map((run) => ({ experiment, run })),
+  );
+  const newestFirst = (await Promise.all(all)).flat().sort((a, b) => (a.run < b.run ? 1 : -1));
+  for (const one of newestFirst) {
+    if ((await pulse(journalOf(results, one.experiment, one.run))) === "alive") return one;
+  }
+  return undefined;
+}
+
+/** Draws runs under way, once for all who watch. */
+export class NowFeed {
+  readonly #results: string;
+  readonly #links: Links;
+  readonly #followed = new Map<string, Followed>();
+  readonly #drawn = new Map<string, { readonly atMs: number; readonly parts: Promise<Parts> }>();
+
+  constructor(results: string, links: Links) {
+    this.#results = results;
+    this.#links = links;
+  }
+
+  /** The page's parts as they are now; drawn anew after `everyMs`. */
+  async parts(name: RunName | undefined, everyMs: number): Promise<Parts> {
+    if (name === undefined) return nobodyRuns;
+    const key = `${name.experiment}/${name.run}`;
+    const known = this.#drawn.get(key);
+    if (known !== undefined && performance.now() - known.atMs < everyMs) return await known.parts;
+    const parts = this.#draw(name, key);
+    this.#drawn.set(key, { atMs: performance.now(), parts });
+    return await parts;
+  }
+
+  /** Nobody watches any more. */
+  async rest(): Promise<void> {
+    const all = [...this.#followed.values()];
+    this.#followed.clear();
+    this.#drawn.clear();
+    await Promise.all(all.map(({ journal }) => journal.close()));
+  }
+
+  async #draw({ experiment, run }: RunName, key: string): Promise<Parts> {
+    const file = journalOf(this.#results, experiment, run);
+    const one: Followed = this.#followed.get(key) ?? { journal: new JournalReader(file), memory: newMemory() };
+    this.#followed.set(key, one);
+    const state = await pulse(file);
+    await one.journal.read();
+    if (state === "gone") one.summary ??= await readSummary(join(this.#results, experiment, run));
+    const { journal, memory, summary } = one;
+    const report = this.#links.report(experiment, run);
+    return partsOf({ experiment, run, journal, summary, report, memory, isSilent: state === "silent" });
+  }
+}

@@ -1,0 +1,205 @@
+import { type HeightSample, heightsChart } from "../../analysis/report/charts/block-heights.ts";
+import { figure } from "../../analysis/report/charts/line-chart.ts";
+import { timeCharts } from "../../analysis/report/charts/time-series.ts";
+import {
+  formatCount,
+  formatMs,
+  formatRate,
+  formatTenths,
+  mostListed,
+  plural,
+  sentence,
+} from "../../analysis/report/format.ts";
+import { headline, originOf } from "../../analysis/report/headline.ts";
+import { linkRings } from "../../analysis/report/html/links-section.ts";
+import { type Html, html, nothing, type Result, table } from "../../analysis/report/html/markup.ts";
+import { partOf, topology, withParts } from "../../analysis/report/html/members-section.ts";
+import { nameSome } from "../../schema/errors.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
+import { type LiveView, liveView, smoothRates } from "../terminal/live.ts";
+import type { JournalReader, Progress } from "./follow-journal.ts";
+import { Drawing } from "./render-throttle.ts";
+
+/** Parts of the page that change while a run lasts, by their ids, in the order in which they stand there. */
+export const partTitles = {
+  state: null,
+  time: "Over time",
+  members: "Members",
+  faults: "Faults",
+  lines: "Command output and pod logs",
+} as const;
+export type Parts = Readonly<Record<keyof typeof partTitles, Html>>;
+
+/** A run with the journal that is kept of it; its summary once it has one. */
+export interface Watched {
+  readonly experiment: string;
+  readonly run: string;
+  readonly journal: JournalReader;
+  /** Nothing was heard of its command for long. */
+  readonly isSilent: boolean;
+  readonly summary: Summary | undefined;
+  /** Address of its report. */
+  readonly report: string;
+  /** The pictures drawn of it so far, and its rates. */
+  readonly memory: ReturnType<typeof newMemory>;
+}
+
+export const newMemory = () => ({ steady: smoothRates(), time: new Drawing(), members: new Drawing() });
+
+export const nobodyRuns: Parts = {
+  state: html`<h1>No run in progress</h1>
+<p class="lead">Start one with <code>orrery run</code>. It will appear on this page.</p>`,
+  time: nothing,
+  members: nothing,
+  faults: nothing,
+  lines: nothing,
+};
+
+export function partsOf(watched: Watched): Parts {
+  const { memory, journal } = watched;
+  const { progress, seconds } = journal;
+  const { spec, status } = progress;
+  const begun = spec !== undefined && status !== undefined && status.startAtMs !== null ? { spec, status } : undefined;
+  const view = begun && memory.steady(liveView(begun.status, begun.spec));
+  const points = seconds.points(spec?.phases.warmupMs ?? 0);
+  const heights = seconds.heights(spec?.phases.warmupMs ?? 0);
+  return {
+    state: html`${stateOf(watched, view)}${view === undefined ? nothing : figures(view)}`,
+    time:
+      begun === undefined
+        ? nothing
+        : memory.time.show([points, heights, begun.status.faults], () => charts(begun, points, heights)),
+    members: memory.members.show([progress.pods, spec, status?.faults], () => members(progress)),
+    faults: begun === undefined || view === undefined ? nothing : faults(begun, view),
+    lines: lines(progress),
+  };
+}
+
+function stateOf({ experiment, run, journal, isSilent, summary, report }: Watched, view: LiveView | undefined): Html {
+  if (summary !== undefined) {
+    const { sign, word } = headline[summary.verdict];
+    return html`<header class="verdict ${summary.verdict}"><p class="origin">${originOf(summary)}</p>
+<h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>
+<p class="lead"><a href="${report}">Open the report</a></p></header>`;
+  }
+  const { failed, doing } = journal.progress;
+  const origin = html`<p class="origin">${experiment} · run ${run}</p>`;
+  if (failed !== undefined) {
+    return html`<header class="verdict fail">${origin}<h1>No result</h1><pre tabindex="0">${failed}</pre></header>`;
+  }
+  if (isSilent) {
+    return html`<header class="verdict invalid">${origin}<h1>No recent updates</h1>
+<p class="lead">The command of this run has stopped reporting progress. If it was killed, <code>orrery collect ${experiment}/${run}</code> fetches the available results.</p></header>`;
+  }
+  const isLoading = view !== undefined && view.phase !== "complete";
+  const left = view === undefined ? 0 : Math.ceil((view.totalMs - view.elapsedMs) / 1000);
+  return html`<header>${origin}<h1>${isLoading ? sentence(view.phase) : view === undefined ? "Deploying" : "Judging"}</h1>
+${
+  isLoading
+    ? html`<p><progress max="${view.totalMs}" value="${view.elapsedMs}" aria-label="Load sent so far"></progress> ${Math.floor(view.elapsedMs / 1000)} of ${view.totalMs / 1000} s, ${left} s left</p>`
+    : html`<p class="lead">${sentence(doing)}</p>`
+}</header>`;
+}
+
+function figures(view: LiveView): Html {
+  const all = [
+    ["answered", formatRate(view.ratePerSecond)],
+    ["p99 of the slowest worker", view.p99Ms === null ? "none" : formatMs(view.p99Ms)],
+    ["completed", formatCount(view.completed)],
+    ["failed", formatCount(view.failed)],
+    ["in flight", formatCount(view.inFlight)],
+  ] as const;
+  return html`<dl class="figure-row">${all.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
+}
+
+interface Begun {
+  readonly spec: RunSpec;
+  readonly status: RunStatus;
+}
+
+function charts(
+  { spec, status }: Begun,
+  points: ReturnType<JournalReader["seconds"]["points"]>,
+  heights: readonly HeightSample[],
+): Html {
+  if (points.length < 2) return html`<p class="note">Waiting for the first measurements.</p>`;
+  const { warmupMs, measureMs } = spec.phases;
+  const course = { spec, measureFromMs: (status.startAtMs ?? 0) + warmupMs };
+  // Which writes a fault disturbed is known once all of them are there.
+  const happened = { faults: status.faults.map((fault) => ({ ...fault, failover_ms: null })) };
+  const ofBlocks =
+    heights.length === 0
+      ? []
+      : [heightsChart(heights, course, happened, Math.max(measureMs, heights.at(-1)?.atMs ?? 0))];
+  return html`${[...ofBlocks, ...timeCharts(points, course, happened, measureMs)].map(figure)}`;
+}
+
+/** The page is redrawn all the time, so it lists only a few pods of a large network. */
+const mostOutliers = 20;
+
+/** Members as the report draws them; before the load begins, the pods there are. */
+function members({ pods, spec, status }: Progress): Html {
+  if (pods.length === 0) return html`<p class="note">No pods yet.</p>`;
+  const faults = status?.faults ?? [];
+  const measureFromMs = (status?.startAtMs ?? 0) + (spec?.phases.warmupMs ?? 0);
+  const parts = withParts(spec?.endpoints ?? [], spec?.endpoints ?? [], faults, "leader");
+  const partsByPod = new Map(parts.map((part) => [part.pod, part]));
+  const isLarge = pods.length > mostListed;
+  const listed = isLarge
+    ? pods.filter(({ isReady, restarts }) => !isReady || restarts > 0).slice(0, mostOutliers)
+    : pods;
+  const rows = listed.map(({ pod, image, isReady, phase, restarts }): (string | Result)[] => {
+    const part = partsByPod.get(pod);
+    return [
+      pod,
+      part?.group ?? "",
+      isReady ? { state: "good", text: "ready" } : { state: "doubt", text: phase === "Running" ? "not ready" : phase },
+      part === undefined ? "" : partOf(part, measureFromMs),
+      image.replace(/^.*\//, "").replace(/@sha256:(.{12}).*$/, "@$1"),
+      String(restarts),
+    ];
+  });
+  const ready = pods.filter(({ isReady }) => isReady).length;
+  const which = isLarge && rows.length > 0 ? `; up to ${mostOutliers} pods that are not ready or have restarted` : "";
+  const caption = `${ready} of ${plural(pods.length, "pod")} ready${which}`;
+  const underWay = faults.filter(({ healedAtMs }) => healedAtMs === null);
+  return html`${parts.length === 0 ? nothing : topology(parts, measureFromMs)}
+${linkRings(underWay, spec?.endpoints ?? [], measureFromMs)}
+${rows.length === 0 ? html`<p>${caption}.</p>` : table(caption, ["pod", "role", "state", "part", "version", "restarts:"], rows)}`;
+}
+
+const faultStates = {
+  planned: "open",
+  "under way": "doubt",
+  proved: "good",
+  "not applied": "bad",
+} as const satisfies Readonly<Record<LiveView["faults"][number]["state"], Result["state"]>>;
+
+function faults({ status, spec }: Begun, view: LiveView): Html {
+  const measureFromMs = (status.startAtMs ?? 0) + spec.phases.warmupMs;
+  const rows = view.faults.map(({ index, what, state, members: pods, links }, position) => {
+    const { actedAtMs, plannedAtMs } = status.faults[position] ?? { actedAtMs: null, plannedAtMs: measureFromMs };
+    return [
+      `${index + 1}: ${what}`,
+      { state: faultStates[state], text: state },
+      formatTenths((actedAtMs ?? plannedAtMs) - measureFromMs),
+      links > 0 ? plural(links, "link") : nameSome(pods),
+    ];
+  });
+  return rows.length === 0
+    ? html`<p class="note">The experiment has no faults.</p>`
+    : table("Times are relative to the start of the measure phase", ["fault", "state", "when:", "on"], rows);
+}
+
+function lines({ remarks, ended }: Progress): Html {
+  const said = remarks.map(
+    ({ atMs, text, isWarning }) =>
+      html`<li><time>${new Date(atMs).toISOString().slice(11, 19)}</time> <span${isWarning ? html` class="doubt"` : ""}>${text}</span></li>\n`,
+  );
+  return html`${ended.map(
+    ({ pod, how, lines: last }) => html`<h3>${pod} exited: ${how}</h3>
+<pre tabindex="0">${last === "" ? "Its log is no longer available." : last}</pre>`,
+  )}
+<ol class="log" reversed>${said}</ol>`;
+}

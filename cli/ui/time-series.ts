@@ -1,0 +1,74 @@
+import type { TimePoint } from "../../analysis/metrics/merge-workers.ts";
+import type { HeightSample } from "../../analysis/report/charts/block-heights.ts";
+import type { Progress, RunStatus } from "../../schema/run/spec.ts";
+
+const secondMs = 1_000;
+/** Points of a chart; longer runs get wider ones. */
+const mostPoints = 240;
+
+interface Second {
+  offered: number;
+  completed: number;
+  failed: number;
+  p99Ms: number | null;
+}
+
+const counts = ["offered", "completed", "failed"] as const;
+
+/**
+ * Puts together what workers report about once a second, each at its own time. What came between two reports is spread
+ * evenly over the time between them.
+ */
+export function secondsOf() {
+  const last = new Map<number, Pick<Progress, (typeof counts)[number]> & { readonly atMs: number }>();
+  const seconds: Second[] = [];
+  const heights: HeightSample[] = [];
+  return {
+    add({ startAtMs, state, workers }: Pick<RunStatus, "startAtMs" | "state" | "workers">): void {
+      for (const { index, progress, lastSeenAtMs } of workers) {
+        if (startAtMs === null || progress === null || lastSeenAtMs === null) continue;
+        const before = last.get(index) ?? { atMs: 0, offered: 0, completed: 0, failed: 0 };
+        const atMs = lastSeenAtMs - startAtMs;
+        if (progress.heights && atMs > (heights.at(-1)?.atMs ?? 0)) heights.push({ atMs, heights: progress.heights });
+        // After the load a worker is heard of when it delivers, which is no report.
+        if (atMs <= before.atMs || (state !== "running" && progress.completed === before.completed)) continue;
+        for (let second = Math.floor(before.atMs / secondMs); second * secondMs < atMs; second += 1) {
+          const overlapMs = Math.min(atMs, (second + 1) * secondMs) - Math.max(before.atMs, second * secondMs);
+          const one = seconds[second] ?? { offered: 0, completed: 0, failed: 0, p99Ms: null };
+          seconds[second] = one;
+          for (const count of counts) {
+            one[count] += ((progress[count] - before[count]) * overlapMs) / (atMs - before.atMs);
+          }
+          // Percentiles do not add up: the slowest worker's is shown.
+          if (progress.p99Ms !== null && overlapMs > secondMs / 4) one.p99Ms = Math.max(one.p99Ms ?? 0, progress.p99Ms);
+        }
+        last.set(index, { ...progress, atMs });
+      }
+    },
+    /** Returns the members' block heights, thinned out for a chart. */
+    heights: (warmupMs: number): HeightSample[] =>
+      heights
+        .filter((_, index) => index % Math.ceil(heights.length / mostPoints) === 0)
+        .map((sample) => ({ ...sample, atMs: sample.atMs - warmupMs })),
+    /** Points for a chart, as far as all workers have reported. */
+    points(warmupMs: number): TimePoint[] {
+      const known = Math.floor(Math.min(Infinity, ...[...last.values()].map(({ atMs }) => atMs)) / secondMs);
+      const whole = seconds.slice(0, known);
+      const width = Math.ceil(whole.length / mostPoints);
+      return Array.from({ length: Math.floor(whole.length / Math.max(1, width)) }, (_, index) => {
+        const own = whole.slice(index * width, (index + 1) * width);
+        const rate = (pick: (one: Second) => number): number => own.reduce((sum, one) => sum + pick(one), 0) / width;
+        const p99s = own.flatMap(({ p99Ms }) => p99Ms ?? []);
+        return {
+          startMs: index * width * secondMs - warmupMs,
+          widthMs: width * secondMs,
+          offeredRate: rate(({ offered }) => offered),
+          achievedRate: rate(({ completed, failed }) => completed - failed),
+          failedRate: rate(({ failed }) => failed),
+          p50Ms: null,
+          p99Ms: p99s.length === 0 ? null : Math.max(...p99s),
+        };
+      });
+    },
+  };
+}

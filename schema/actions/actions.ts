@@ -1,0 +1,140 @@
+import { z } from "zod";
+import { type Finding, orMore, upTo } from "../advice/fixes.ts";
+import { blockEvents, withTime } from "../faults/timing.ts";
+import { durationSchema } from "../units.ts";
+import { type Upgrade, versionsOf, versionText } from "./upgrades.ts";
+
+const reconfigureSchema = z
+  .strictObject({
+    replicas: z
+      .int()
+      .min(0)
+      .max(9_999)
+      .meta({ description: "Desired number of members.", unit: "pods", examples: [5] }),
+  })
+  .meta({
+    description:
+      "Change the number of members while the network is serving. The run must end with as many members as it started with. Only key-value stores support this.",
+  });
+
+/**
+ * A change by the operators of a network while it serves, carried out by the run.
+ *
+ * @param upgrade Schema of upgrades of the system's members
+ * @param request Schema of requests to the system's members
+ */
+export const actionSchema = <Request extends z.ZodType>(upgrade: z.ZodType<Upgrade>, request: Request) =>
+  z
+    .strictObject({
+      at: z
+        .union([durationSchema({ max: "24h" }), ...blockEvents], {
+          error: "an action starts at a time, such as 20s, or at a block, such as {height: 20} or {blocks: 20}",
+        })
+        .meta({
+          description: "Start time, relative to the start of the measure phase, or a block.",
+          examples: ["20s"],
+        }),
+      reconfigure: reconfigureSchema.optional(),
+      upgrade: upgrade.optional(),
+      request: request.optional(),
+    })
+    .refine((action) => Object.values(action).filter((value) => value !== undefined).length === 2, {
+      error: "an action has `at` and one change: `reconfigure`, `upgrade` or `request`",
+    })
+    .meta({
+      description: "A planned change to the network; it is verified and judged like a fault.",
+      examples: [{ at: "20s", upgrade: { image: "registry.example/node:1.3" } }],
+    })
+    .transform(withTime);
+
+type Action = z.output<ReturnType<typeof actionSchema<z.ZodType>>>;
+
+/** A new member's pod starts, and has the data, after this at the earliest; another change has to wait for it. */
+const changeMs = 5_000;
+
+/** Actions in the order in which they happen, each with its place in the file. */
+export const inOrder = <One extends Action>(actions: readonly One[]) =>
+  actions.map((action, index) => ({ ...action, index })).sort((one, other) => one.at - other.at);
+
+/** Actions that change how many members there are, in their order. */
+export const changesOfNumber = (actions: readonly Action[]) =>
+  inOrder(actions).flatMap(({ reconfigure, ...action }) =>
+    reconfigure === undefined ? [] : [{ ...action, replicas: reconfigure.replicas }],
+  );
+
+/** Most members that there are at any time of a run. */
+export const mostMembers = (members: number, actions: readonly Action[]): number =>
+  Math.max(members, ...changesOfNumber(actions).map(({ replicas }) => replicas));
+
+/** The network that actions are for. */
+interface Changed {
+  readonly network: object;
+  readonly actions: readonly Action[];
+  readonly members: number;
+  /** Fewest and most members that it can have; undefined where their number cannot change while it serves. */
+  readonly resizable: { readonly least: number; readonly most: number } | undefined;
+}
+
+/** Refuses changes that could not be carried out, or would change nothing. */
+export const actionProblems = (changed: Changed): Finding[] => [
+  ...numberProblems(changed),
+  ...upgradeProblems(changed),
+];
+
+function numberProblems({ actions, members, resizable }: Changed): Finding[] {
+  const ordered = changesOfNumber(actions);
+  if (ordered.length === 0) return [];
+  if (resizable === undefined) {
+    return ordered.map(({ index }) => ({
+      path: `actions[${index}].reconfigure`,
+      rule: "this system does not support membership changes while it is serving.",
+      fix: { [`actions[${index}]`]: null },
+    }));
+  }
+  const { least, most } = resizable;
+  return ordered.flatMap(({ at, index, replicas }, place): Finding[] => {
+    const before = ordered[place - 1];
+    const present = before?.replicas ?? members;
+    const path = `actions[${index}].reconfigure.replicas`;
+    if (replicas < least || replicas > most) {
+      return [{ path, rule: `the network cannot have ${replicas} members.`, fix: { [path]: upTo(least, most) } }];
+    }
+    if (replicas === present) {
+      return [
+        {
+          path,
+          rule: `the network already has ${present} members at that time.`,
+          fix: { [`actions[${index}]`]: null },
+        },
+      ];
+    }
+    return before !== undefined && at - before.at < changeMs
+      ? [
+          {
+            path: `actions[${index}].at`,
+            rule: `the membership change of actions[${before.index}] is still in progress at that time.`,
+            fix: { [`actions[${index}].at`]: orMore(`${before.at + changeMs}ms`) },
+          },
+        ]
+      : [];
+  });
+}
+
+function upgradeProblems({ network, actions, ...changed }: Changed): Finding[] {
+  const members = mostMembers(changed.members, actions);
+  const ordered = inOrder(actions).filter(({ upgrade }) => upgrade !== undefined);
+  const versions = versionsOf({ network, actions: ordered }).map(versionText);
+  return ordered.flatMap(({ index, upgrade }, place): Finding[] => {
+    const path = `actions[${index}].upgrade`;
+    const { members: count = members } = upgrade ?? {};
+    if (count > members) {
+      const rule = `cannot upgrade ${count} members: the network has ${members}.`;
+      return [{ path: `${path}.members`, rule, fix: { [`${path}.members`]: upTo(1, members) } }];
+    }
+    const had = ordered[place - 1]?.upgrade?.members ?? members;
+    const isSame = versions[place] === versions[place + 1] && count <= had;
+    return isSame
+      ? [{ path, rule: "the members already run this version at that time.", fix: { [`actions[${index}]`]: null } }]
+      : [];
+  });
+}

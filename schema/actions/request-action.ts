@@ -1,0 +1,32 @@
+import { z } from "zod";
+import { targetSchema } from "../faults/faults.ts";
+import { headLanguage } from "../systems/custom-chain.ts";
+import { checkRequest, operationSchema, requestFields } from "../systems/custom-requests.ts";
+import { durationSchema } from "../units.ts";
+
+const fields = requestFields(headLanguage, { path: "/admin/compact", text: "now" });
+
+/** The request that an action sends. Its texts have no variables, so it needs other examples than an operation. */
+export const singleRequestSchema = z
+  .strictObject({
+    ...fields,
+    body: fields.body.meta({ examples: ["compact"] }),
+    json: fields.json.meta({ examples: [{ method: "vote" }] }),
+    form: fields.form.meta({ examples: [{ vote: "yes" }] }),
+    ok: operationSchema.shape.ok,
+  })
+  .superRefine((written, context) => checkRequest(written, context, headLanguage));
+
+/** The `request` of an action, for a system with these roles. */
+export const requestActionSchema = (roles: readonly [string, ...string[]]) =>
+  singleRequestSchema
+    .safeExtend({
+      target: targetSchema(roles).meta({ description: "Members that receive the request." }),
+      timeout: durationSchema({ min: "10ms", max: "1m" })
+        .prefault("10s")
+        .meta({ description: "Time to wait for each response. The request is never resent." }),
+    })
+    .meta({
+      description: "Send one request to each target member. The run is invalid unless every response is a success.",
+      examples: [{ target: { ordinals: [0] }, post: "/admin/compact" }],
+    });

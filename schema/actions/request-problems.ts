@@ -1,0 +1,68 @@
+import { z } from "zod";
+import { type Finding, found, orMore } from "../advice/fixes.ts";
+import type { Experiment } from "../experiment.ts";
+import { countOfShare, countOfTarget, faultTraits, type WrittenTarget } from "../faults/faults.ts";
+import { endOf } from "../faults/overlaps.ts";
+import { occurrences } from "../faults/timing.ts";
+import { memberProblems } from "../links/problems.ts";
+import type { AnySystem } from "../systems/index.ts";
+
+/** The ports and the connector that requests can name. Only a custom network has them. */
+const clientSchema = z.object({
+  ports: z.record(z.string(), z.unknown()).default({}),
+  connector: z.unknown().optional(),
+});
+
+/** Refuses requests that could not be sent or answered. */
+export function requestProblems({ network, workload, actions, faults }: Experiment, system: AnySystem): Finding[] {
+  const members = system.members(network);
+  const { ports, connector } = clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});
+  const isAll = (target: WrittenTarget) =>
+    ("share" in target ? countOfShare(target.share, members) : countOfTarget(target)) >= members;
+  const intersect = (one: WrittenTarget, other: WrittenTarget) =>
+    "ordinals" in one && "ordinals" in other
+      ? one.ordinals.some((ordinal) => other.ordinals.includes(ordinal))
+      : isAll(one) || isAll(other);
+  return actions.flatMap(({ at, when, request }, index) => {
+    if (request === undefined) return [];
+    const path = `actions[${index}].request`;
+    const { port, call, target } = request;
+    const [outage] = faults.flatMap((fault, position) =>
+      "target" in fault && faultTraits[fault.kind].isAway && !(fault.when ?? when) && intersect(target, fault.target)
+        ? occurrences(fault).flatMap((one) =>
+            one.at <= at && at < endOf(one) ? { position, untilMs: endOf(one) } : [],
+          )
+        : [],
+    );
+    return [
+      ...memberProblems(target, { members, holders: system.holders(network) }, `${path}.target`),
+      ...found(
+        port !== undefined &&
+          !Object.hasOwn(ports, port) && {
+            path: `${path}.port`,
+            rule: `there is no port "${port}".`,
+            fix: [...Object.keys(ports), null].map((name) => ({ [`${path}.port`]: name })),
+          },
+        call !== undefined &&
+          connector === undefined && {
+            path: `${path}.call`,
+            rule: "no connector provides this function.",
+            fix: "Send an HTTP request, or add connector: !file <module> to a custom network.",
+          },
+        outage !== undefined && {
+          path: `actions[${index}].at`,
+          rule: `a member that receives the request is down at that time because of faults[${outage.position}].`,
+          fix: [
+            {
+              [`actions[${index}].at`]: orMore(`${outage.untilMs}ms`),
+              ...(outage.untilMs >= workload.phases.measure && {
+                "workload.phases.measure": orMore(`${outage.untilMs + 5_000}ms`),
+              }),
+            },
+            "send it to other members",
+          ],
+        },
+      ),
+    ];
+  });
+}

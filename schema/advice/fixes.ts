@@ -1,0 +1,63 @@
+import { stringify } from "yaml";
+import type { Edit, Problem } from "../errors.ts";
+
+/** A value in one line of YAML. */
+export const yamlText = (value: unknown): string =>
+  stringify(value, { collectionStyle: "flow", flowCollectionPadding: false, lineWidth: 0 }).trim();
+
+/** Puts the remedy of a problem into a sentence: `Write 5s or more, or leave it out.` */
+export function toProblem({ fix, ...finding }: Finding): Problem {
+  if (typeof fix !== "object") return { ...finding, ...(fix === undefined ? {} : { fix }) };
+  const remedies = [fix].flat();
+  if (remedies.length === 0) return finding;
+  const edits = remedies.filter((remedy) => typeof remedy !== "string");
+  const text = remedies
+    .map((remedy) => (typeof remedy === "string" ? remedy : clauseOf(remedy, finding.path)))
+    .join(", or ");
+  return { ...finding, fix: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`, edits: edits.map(withoutWords) };
+}
+
+/** An edit in words; `own` is the path of the problem, whose value needs no name. */
+function clauseOf(edit: Edit, own: string): string {
+  const removed = Object.keys(edit).find((path) => edit[path] === null);
+  if (removed !== undefined) return `leave ${removed === own ? "it" : removed} out`;
+  const settings = Object.entries(edit).map(([path, value]) => {
+    const text = value instanceof Sample ? value.text : yamlText(value);
+    return path === own ? text : `${path}: ${text}`;
+  });
+  return `write ${settings.join(" and ")}`;
+}
+
+const withoutWords = (edit: Edit): Edit =>
+  Object.fromEntries(
+    Object.entries(edit).map(([path, value]) => [path, value instanceof Sample ? value.value : value]),
+  );
+
+/** One remedy: an edit of the file, or words where none can be named. */
+export type Remedy = Edit | string;
+
+/** A problem as a check finds it: its remedy is data, one or several alternatives, unless it is a whole sentence. */
+export type Finding = Omit<Problem, "fix"> & {
+  readonly fix?: string | Edit | readonly Remedy[];
+  /** The path, where keys in it hold dots. */
+  readonly segments?: readonly PropertyKey[];
+};
+
+/** The findings of checks, each of them written as `isWrong && {path, rule, fix}`. */
+export const found = (...checks: readonly (Finding | false)[]): Finding[] => checks.filter((check) => check !== false);
+
+/** A value in an edit that is shown in words of its own, such as `5s or more`. */
+export class Sample {
+  readonly value: unknown;
+  readonly text: string;
+  constructor(value: unknown, text: string) {
+    this.value = value;
+    this.text = text;
+  }
+}
+
+export const orMore = (value: string | number) => new Sample(value, `${value} or more`);
+export const orLess = (value: string | number) =>
+  new Sample(value, `${value} or ${typeof value === "number" ? "fewer" : "less"}`);
+export const upTo = (least: number, most: number) =>
+  new Sample(least, least === most ? `${least}` : `${least} to ${most}`);

@@ -1,0 +1,90 @@
+import type { z } from "zod";
+import type { Problem } from "../errors.ts";
+import { type JsonSchema, keysAt } from "../json-schema.ts";
+import { fieldAdvice } from "./field-advice.ts";
+import { toProblem } from "./fixes.ts";
+
+export type Path = readonly PropertyKey[];
+
+type Issue = z.core.$ZodIssue;
+/** A problem with the path it is at, which may hold dots. */
+export type PlacedProblem = Problem & { readonly segments: Path };
+
+/** The way to parse what a user wrote, so that {@link problemsOf} can say what was found in words of its own. */
+export const parseOptions = { reportInput: true, error: () => "" } as const;
+
+/**
+ * Turns the issues of a parse with {@link parseOptions} into problems.
+ *
+ * @param jsonSchema Says what may stand where; see `writtenJsonSchema`.
+ * @param written The parsed value. It selects the alternatives of the schema that the advice refers to.
+ */
+export function problemsOf(error: z.ZodError, jsonSchema: JsonSchema, written: unknown): PlacedProblem[] {
+  const issues = error.issues.flatMap(flattenIssue);
+  const problems = issues.slice(0, mostProblems).map((issue) => problemOf(issue, jsonSchema, written));
+  const texts = problems.map(({ path, rule }) => `${path}: ${rule}`);
+  const distinct = problems.filter((_, index) => texts.indexOf(texts[index] ?? "") === index);
+  const omitted = { segments: [], path: "", rule: `${issues.length - mostProblems} more problems are not shown.` };
+  return issues.length > mostProblems ? [...distinct, omitted] : distinct;
+}
+
+const mostProblems = 50;
+
+/** The issues a reader should see: of a union, those of the one alternative that was evidently meant. */
+function flattenIssue(issue: Issue): Issue[] {
+  if (issue.code !== "invalid_union" || issue.errors.length === 0) {
+    return [issue];
+  }
+  const isWithin = (error: Issue) => error.code !== "unrecognized_keys" && error.path.length > 0;
+  const isOfContent = (error: Issue) => error.code === "custom" && error.params !== undefined;
+  const only =
+    onlyOne(issue.errors, (errors) => errors.every(isWithin)) ??
+    onlyOne(issue.errors, (errors) => errors.every(isOfContent));
+  if (only === undefined) return [issue];
+  return only.map((error) => ({ ...error, path: [...issue.path, ...error.path] })).flatMap(flattenIssue);
+}
+
+function onlyOne<Item>(items: readonly Item[], fits: (item: Item) => boolean): Item | undefined {
+  const [only, second] = items.filter(fits);
+  return second === undefined ? only : undefined;
+}
+
+function problemOf(issue: Issue, jsonSchema: JsonSchema, written: unknown): PlacedProblem {
+  if (issue.code === "unrecognized_keys") {
+    const key = issue.keys[0] ?? "";
+    const segments = [...issue.path, key];
+    const path = pathText(segments);
+    const known = keysAt(jsonSchema, issue.path, written).filter((name) => !issue.keys.includes(name));
+    const mapping = issue.input ?? {};
+    const unknown = issue.keys.map((name) => `"${name}"`).join(", ");
+    const isOfOtherKind = typeof mapping.kind === "string" && keysAt(jsonSchema, issue.path).includes(key);
+    const rule = `unknown ${issue.keys.length > 1 ? "keys" : "key"} ${unknown}${isOfOtherKind ? ` with kind: ${mapping.kind}` : ""}.`;
+    const others = known.some((name) => !(name in mapping)) ? [`write one of ${known.join(", ")}`] : [];
+    return { segments, ...toProblem({ path, rule, fix: [...others, { [path]: null }] }) };
+  }
+  const path = pathText(issue.path);
+  if (issue.code === "invalid_key") {
+    const message = issue.issues[0]?.message ?? issue.message; // the key stands at the end of the path
+    return { segments: issue.path, path, rule: `${message}.` };
+  }
+  return { segments: issue.path, ...toProblem({ path, ...fieldAdvice(issue, jsonSchema, path, written) }) };
+}
+
+/** `workload.faults[0].at`. */
+export function pathText(path: Path): string {
+  return path
+    .map((segment, index) =>
+      typeof segment === "number" ? `[${segment}]` : `${index === 0 ? "" : "."}${String(segment)}`,
+    )
+    .join("");
+}
+
+/** The segments of a path as {@link pathText} writes it. */
+export function segmentsOf(path: string): Path {
+  return path === ""
+    ? []
+    : path
+        .split(/[.[\]]+/)
+        .filter((part) => part !== "")
+        .map((part) => (/^\d+$/.test(part) ? Number(part) : part));
+}

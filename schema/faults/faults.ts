@@ -1,0 +1,152 @@
+import { z } from "zod";
+import { mostPods } from "../network/member-pods.ts";
+import { type Validators, validatorTargets } from "../network/validators.ts";
+import { type Place, placeSchemas } from "../placement/zones.ts";
+import type { FaultDefinition, FaultNeed, FaultTraits, MemberFaultDefinition } from "./definition.ts";
+import { linkFaultSchemas, linkFaults } from "./link-faults.ts";
+import { memberFaults } from "./member-faults.ts";
+import { timing, withTime } from "./timing.ts";
+
+const count = z
+  .int()
+  .min(1)
+  .max(mostPods)
+  .default(1)
+  .meta({ description: "Number of members with this role, chosen by the experiment's seed.", unit: "members" });
+
+/** The members that a fault targets: by role, by ordinal, as a share of all members, or by node or zone. */
+export const targetSchema = (roles: readonly [string, ...string[]], validators?: Validators) =>
+  z.union(
+    [
+      z.strictObject({
+        role: z.enum(roles).meta({ description: "Role held when the fault starts.", examples: [roles[0]] }),
+        count,
+      }),
+      z.strictObject({
+        ordinals: z
+          .array(z.int().min(0).max(9_999))
+          .min(1)
+          .max(mostPods)
+          .meta({ description: "Members by the ordinals of their pods.", examples: [[0]] }),
+      }),
+      z.strictObject({
+        share: z
+          .number()
+          .min(0.001)
+          .max(1)
+          .meta({
+            description: "Share of all members, chosen by the experiment's seed; 1 is all of them.",
+            examples: [1],
+          }),
+      }),
+      z
+        .strictObject({ ordinal: z.int().min(0).max(9_999) })
+        .meta({ description: "The ordinal of one member. Use `ordinals` instead.", deprecated: true })
+        .transform(({ ordinal }) => ({ ordinals: [ordinal] })),
+      ...validatorTargets(validators, 1),
+      ...placeSchemas,
+    ],
+    {
+      error: `a target is {role: ${roles.join(" | ")}, count: 1}, {ordinals: [0]}, {share: 1}, {node: {of: 0}} or {zone: a}`,
+    },
+  );
+
+/** A target in the run specification. */
+export type PlannedTarget =
+  | { readonly ordinals: readonly number[] }
+  | { readonly role: string; readonly count: number }
+  | Place;
+/** A target in the experiment file. */
+export type WrittenTarget = PlannedTarget | { readonly share: number };
+
+/** Number of members in a target. A node or zone has at least one. */
+export const countOfTarget = (target: PlannedTarget): number =>
+  "ordinals" in target ? new Set(target.ordinals).size : "count" in target ? target.count : 1;
+
+/** Number of members in a share; at least one. */
+export const countOfShare = (share: number, members: number): number => Math.max(1, Math.round(share * members));
+
+/** Actions run and are reported like faults, but cannot be listed under `faults`. */
+const actions = {
+  reconfigure: {
+    done: "added or removed",
+    state: "joining or leaving",
+    back: "has joined or left",
+    changes: "membership",
+    canLoseData: false,
+  },
+  upgrade: {
+    done: "upgraded",
+    state: "being replaced",
+    back: "runs the new version",
+    changes: "version",
+    isAway: true,
+    isReplaced: true,
+    erases: "memory",
+    canLoseData: true,
+  },
+  request: { done: "sent a request", state: "handling a request", back: "has responded", canLoseData: false },
+} as const satisfies Record<string, FaultTraits>;
+
+type Members = typeof memberFaults;
+export type MemberFaultKind = keyof Members;
+export type WrittenFaultKind = MemberFaultKind | keyof typeof linkFaults;
+export type FaultKind = WrittenFaultKind | keyof typeof actions;
+
+type AnyMemberFault = MemberFaultDefinition<z.core.$ZodShape, z.core.$ZodShape>;
+type Definitions = Record<MemberFaultKind, AnyMemberFault> & Record<WrittenFaultKind, FaultDefinition>;
+
+/** The definition of every fault kind. All lists of kinds are derived from this table. */
+export const faultTraits: Readonly<Definitions & Record<FaultKind, FaultTraits & Pick<AnyMemberFault, "label">>> = {
+  ...memberFaults,
+  ...linkFaults,
+  ...actions,
+};
+
+export const faultKinds = Object.keys(faultTraits) as [FaultKind, ...FaultKind[]];
+export const memberFaultKinds = Object.keys(memberFaults) as [MemberFaultKind, ...MemberFaultKind[]];
+
+export const kindNeeds = (kind: FaultKind, need: FaultNeed): boolean =>
+  faultTraits[kind].needs?.includes(need) === true;
+/** Kinds that every system supports. */
+export const usualFaults = memberFaultKinds.filter((one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"));
+/** Additional kinds for systems whose members have volumes. */
+export const volumeFaults = memberFaultKinds.filter((kind) => kindNeeds(kind, "volumes"));
+
+/** The intersection of the `stored` shapes of all member faults. */
+type Stored = {
+  [Kind in MemberFaultKind]: (shape: NonNullable<Members[Kind]["stored"]>) => void;
+}[MemberFaultKind] extends (shape: infer All extends z.core.$ZodShape) => void
+  ? All
+  : never;
+const stored: Stored = Object.assign({}, ...memberFaultKinds.map((kind) => faultTraits[kind].stored));
+/** The parameters of member faults in the run specification and the evidence. Each is present only for its kind. */
+export const storedParameters = z.object(stored).partial().shape;
+
+function memberFault<Kind extends MemberFaultKind>(kind: Kind, target: ReturnType<typeof targetSchema>) {
+  const fields: Members[Kind]["fields"] = memberFaults[kind].fields;
+  const { description } = memberFaults[kind];
+  return z.strictObject({ ...timing, ...fields, kind: z.literal(kind), target }).meta({ description });
+}
+
+/** The schema of a fault for a system with these roles and member faults. Every system supports all link faults. */
+export const faultSchema = (
+  roles: readonly [string, ...string[]],
+  kinds: readonly MemberFaultKind[],
+  validators?: Validators,
+) => {
+  type Schema = { [Kind in MemberFaultKind]: ReturnType<typeof memberFault<Kind>> }[MemberFaultKind];
+  const target = targetSchema(roles, validators);
+  const schemas = kinds.map((kind) => memberFault(kind, target)) as unknown as [Schema, ...Schema[]];
+  return z
+    .discriminatedUnion("kind", [...schemas, ...linkFaultSchemas(roles, validators)], {
+      error: ({ input }) => {
+        if (typeof input !== "object" || input === null) return undefined;
+        const { kind } = input as { readonly kind?: unknown };
+        return kind === undefined
+          ? "the fault has no kind"
+          : `this system does not support the fault ${JSON.stringify(kind)}`;
+      },
+    })
+    .transform(withTime);
+};

@@ -1,0 +1,113 @@
+import { type Finding, found, orMore } from "../advice/fixes.ts";
+import { isPlace, partsOf, placeText } from "../placement/zones.ts";
+import { countOfShare, countOfTarget, type FaultKind, faultTraits, type WrittenTarget } from "./faults.ts";
+import { occurrences, type Repeat } from "./timing.ts";
+
+interface Fault {
+  readonly kind: FaultKind;
+  /** Both in ms, after the measure phase began; `for` is absent if members restart at once. */
+  readonly at: number;
+  readonly for?: number | undefined;
+  readonly repeat?: Repeat;
+  readonly target: WrittenTarget;
+}
+
+/** Link faults may overlap other faults. */
+interface LinkFault {
+  readonly links: unknown;
+}
+
+/** Minimum recovery time: a killed pod takes two seconds to terminate, and the kubelet as long to restore a limit. */
+const recoveryMs = 2_000;
+
+export const endOf = (fault: Pick<Fault, "at" | "for">): number => fault.at + (fault.for ?? 0) + recoveryMs;
+
+/** True if two faults overlap in time. */
+export const overlap = (one: Pick<Fault, "at" | "for">, other: Pick<Fault, "at" | "for">): boolean =>
+  one.at < endOf(other) && other.at < endOf(one);
+
+const countOf = ({ target }: Fault, members: number): number =>
+  "share" in target ? countOfShare(target.share, members) : countOfTarget(target);
+
+const ordinalsOf = ({ target }: Fault): readonly number[] => ("ordinals" in target ? target.ordinals : []);
+
+/** The members that a fault hits on every cluster, by ordinal, or the name of its node or zone. */
+function certainlyHit(fault: Fault): readonly (number | string)[] {
+  if (!isPlace(fault.target)) return ordinalsOf(fault);
+  const [, which] = partsOf(fault.target);
+  return [typeof which === "string" ? placeText(fault.target) : which.of];
+}
+
+/** A fault needs this long to be verified, before a crash may end it. */
+const verificationMs = 2_000;
+
+/** True if the second fault crashes a member in a way that ends the first. */
+const ends = (first: Fault, { kind }: Fault): boolean =>
+  faultTraits[first.kind].endsWithPod === true && faultTraits[kind].isReplaced === true;
+
+/** Rejects late starts that cannot be prepared before the load. */
+export function lateStartProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
+  let late = 0;
+  return written.flatMap((fault, position) => {
+    if (!("target" in fault) || !faultTraits[fault.kind].startsLate) return [];
+    const target = `faults[${position}].target`;
+    const repeat = `faults[${position}].repeat`;
+    const fix = { [target]: { ordinals: [members - 1] } };
+    late += countOf(fault, members);
+    return found(
+      "role" in fault.target && { path: target, rule: "a member that has not started has no role.", fix },
+      isPlace(fault.target) && {
+        path: target,
+        rule: "a member that has not started has no node, and no zone unless placement.zones declares one.",
+        fix,
+      },
+      late >= members && { path: target, rule: "at least one member must run from the beginning.", fix },
+      fault.repeat !== undefined && { path: repeat, rule: "a member starts only once.", fix: { [repeat]: null } },
+    );
+  });
+}
+
+/**
+ * Rejects faults that must overlap on one member: each would undo the other, so neither could be verified. Faults that
+ * can choose among members avoid each other.
+ * A crash may end a fault that has lasted long enough to be verified.
+ */
+export function meetingProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
+  const faults = written.flatMap((fault, position) => {
+    if (!("target" in fault)) return [];
+    if (faultTraits[fault.kind].startsLate) return { ...fault, at: -1, for: fault.at + 1, position };
+    return occurrences(fault).map((one) => ({ ...one, position }));
+  });
+  /** When `other` stops blocking `fault`. Once a crash has ended it on all its members, only that crash counts. */
+  const freeAt = (other: Fault, fault: Fault): number => {
+    if (ends(other, fault)) return other.at + verificationMs;
+    const own = ordinalsOf(other);
+    const crashes =
+      own.length === 0 || !faultTraits[other.kind].endsWithPod
+        ? []
+        : faults.filter((one) => one.at > other.at && ends(other, one));
+    const covering = crashes.filter((crash) => own.every((ordinal) => ordinalsOf(crash).includes(ordinal)));
+    return Math.min(endOf(other), ...covering.map(({ at }) => at));
+  };
+  return faults.flatMap((fault, index) => {
+    const lasting = faults.filter(
+      (other, place) =>
+        (other.at < fault.at || (other.at === fault.at && place < index)) &&
+        endOf(other) > fault.at &&
+        freeAt(other, fault) > fault.at,
+    );
+    const same = lasting.find((other) => certainlyHit(other).some((one) => certainlyHit(fault).includes(one)));
+    const hit = [fault, ...lasting].reduce((sum, one) => sum + countOf(one, members), 0);
+    if (lasting.length === 0 || (same === undefined && hit <= members)) return [];
+    const until = Math.max(...lasting.map((other) => freeAt(other, fault)));
+    const rule =
+      same === undefined
+        ? `${hit} members would be hit at the same time, and there are ${members}.`
+        : ends(same, fault)
+          ? `it would end faults[${same.position}] (${same.kind}) on the same member before that fault can be verified.`
+          : `the same member is hit by faults[${same.position}] (${same.kind}) at that time, or is still recovering from it.`;
+    const other = same === undefined ? "hit fewer" : "hit another member";
+    const path = `faults[${fault.position}].at`;
+    return [{ path, rule, fix: [{ [path]: orMore(`${until}ms`) }, other] }];
+  });
+}

@@ -1,0 +1,99 @@
+import { isUtf8 } from "node:buffer";
+import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
+import { dirname, isAbsolute, resolve } from "node:path";
+import { type Document, isMap, isPair, isScalar, type Scalar, visit } from "yaml";
+import { InputError, messageOf, refusal } from "../errors.ts";
+import { bundledModule, compressedModule, standsAlone } from "./bundled-module.ts";
+import { decodeText } from "./yaml-checks.ts";
+
+/** A ConfigMap holds no more. */
+const mostBytes = 2 ** 20;
+/** The ConfigMap with a connector's module also holds the run. */
+const mostOfModule = 512 * 2 ** 10;
+/** A larger bundle is refused without an attempt to compress it. */
+const maxBundleBytes = 4 * 2 ** 20;
+
+/**
+ * Puts the content of other files where a document names them, `connector: !file redis.ts`, and the absolute paths of the folders
+ * and files that images are made of, `image: {build: ./node}`. Paths are relative to the document's own file.
+ *
+ * @param locate Tells the line of an offset, for messages
+ * @returns whether there were any
+ * @throws InputError when one cannot be read, or is too large
+ */
+export function includeFiles(document: Document, file: string, locate: (offset: number) => string): boolean {
+  let isChanged = false;
+  visit(document, {
+    Pair: (_, { key, value }) => {
+      if (!isScalar(key) || key.value !== "image" || !isMap(value)) return;
+      const files = value.get("files", true);
+      for (const path of [value.get("build", true), ...(isMap(files) ? files.items.map((item) => item.value) : [])]) {
+        if (!isScalar(path) || typeof path.value !== "string" || path.value === "" || isAbsolute(path.value)) continue;
+        path.value = resolve(dirname(file), path.value);
+        isChanged = true;
+      }
+    },
+    Scalar: (_, node, parents) => {
+      if (node.tag !== "!file") return;
+      const field = parents.at(-1);
+      const isModule = isPair(field) && isScalar(field.key) && field.key.value === "connector";
+      const path = resolve(dirname(file), String(node.value));
+      const at = locate(node.range?.[0] ?? 0);
+      isChanged = true;
+      const bytes = readIncluded(path, at);
+      if (!isModule && !isUtf8(bytes)) return document.createNode({ base64: bytes.toString("base64") });
+      node.value = isModule ? moduleIn(path, bytes, at) : bytes.toString();
+      node.type = bytes.includes("\r") ? "QUOTE_DOUBLE" : "BLOCK_LITERAL"; // where YAML would lose the line ends
+      delete (node as Partial<Scalar>).tag;
+      return undefined;
+    },
+  });
+  return isChanged;
+}
+
+const intoImage =
+  "Put it into an image: `image: {files: {/path: ./file}}`, or `image: {build: ./folder}` with a Dockerfile.";
+
+function readIncluded(path: string, at: string): Buffer {
+  let bytes: Buffer;
+  try {
+    const found = statSync(path);
+    if (found.isDirectory())
+      throw refusal(at, `${path} is a folder; !file takes one file.`, `Name each file. ${intoImage}`);
+    if (!found.isFile()) throw refusal(at, `${path} is not a regular file.`, "Name a regular file.");
+    if (found.size > mostBytes) throw tooLarge(path, found.size, at);
+    bytes = readFileSync(path);
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    const link = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()
+      ? ` It is a link to ${readlinkSync(path)}.`
+      : "";
+    const rule = `!file names a file that cannot be read: ${messageOf(error)}.${link}`;
+    throw refusal(at, rule, "Paths are relative to the experiment's folder.");
+  }
+  if (bytes.length <= mostBytes) return bytes;
+  throw tooLarge(path, bytes.length, at);
+}
+
+const tooLarge = (path: string, bytes: number, at: string): InputError =>
+  refusal(at, `${path} has ${bytes} bytes; the limit for !file is ${mostBytes}.`, intoImage);
+
+/** The text of a connector's module, with all that it imports. */
+function moduleIn(path: string, bytes: Buffer, at: string): string {
+  try {
+    const text = decodeText(bytes, path);
+    const whole = standsAlone(text) && text.length <= mostOfModule ? text : bundledModule(path);
+    if (whole.length <= mostOfModule) return whole;
+    const size = Buffer.byteLength(whole);
+    const fix = "Import fewer or smaller packages.";
+    if (size > maxBundleBytes)
+      throw refusal(at, `${path} has ${size} bytes with its imports; the limit is ${maxBundleBytes}.`, fix);
+    const compressed = compressedModule(whole);
+    if (compressed.length <= mostOfModule) return compressed;
+    throw refusal(at, `${path} has ${compressed.length} bytes after compression; the limit is ${mostOfModule}.`, fix);
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    const fix = "Fix its imports, or install the packages next to it.";
+    throw refusal(at, `cannot bundle ${path} for the drivers: ${messageOf(error)}.`, fix);
+  }
+}

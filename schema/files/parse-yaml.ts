@@ -1,0 +1,122 @@
+import {
+  type Document,
+  type DocumentOptions,
+  isScalar,
+  LineCounter,
+  type ParseOptions,
+  parseAllDocuments,
+  type SchemaOptions,
+  visit,
+  YAMLParseError,
+} from "yaml";
+import { InputError, messageOf, refusal } from "../errors.ts";
+import { yamlProblems } from "./yaml-checks.ts";
+
+type Options = ParseOptions & DocumentOptions & SchemaOptions;
+
+interface ParsedYaml {
+  /** Empty if parsing stopped before the end of the text. */
+  readonly trees: readonly Document.Parsed[];
+  readonly errors: readonly YAMLParseError[];
+  readonly lines: LineCounter;
+}
+
+/** Length of the first prefix of a long text that is checked on its own. */
+const firstPrefix = 16_384;
+
+/** Errors that the end of a prefix can cause at an earlier position. */
+const isCausedByCut = ({ code, message }: YAMLParseError): boolean =>
+  code === "TAG_RESOLVE_FAILED" || /end with a|closing|directives-end/.test(message);
+
+/**
+ * Parses YAML and returns its errors. The parser cannot stop at an error, so growing prefixes of a long text are parsed
+ * first: an error in the first half of a prefix ends the work.
+ */
+export function parseYaml(text: string, options: Options = {}): ParsedYaml {
+  for (let length = firstPrefix; length * 4 <= text.length; length *= 8) {
+    const prefix = parseAll(text.slice(0, length), options);
+    const errors = prefix.errors.filter((error) => error.pos[0] < length / 2 && !isCausedByCut(error));
+    if (errors.length > 0) return { ...prefix, trees: [], errors };
+  }
+  return parseAll(text, options);
+}
+
+function parseAll(text: string, options: Options): ParsedYaml {
+  const lines = new LineCounter();
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0; // capturing a stack for each of many errors costs more than parsing
+  try {
+    const parsed = parseAllDocuments(text, { ...options, prettyErrors: false, uniqueKeys: false, lineCounter: lines });
+    const trees = "empty" in parsed ? [] : parsed;
+    const errors = trees.flatMap((tree) => tree.errors);
+    return { trees, lines, errors: errors.length > 0 ? errors : trees.flatMap(duplicateKeys) };
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
+/** Replaces the parser's own check, which takes quadratic time. */
+function duplicateKeys(tree: Document): YAMLParseError[] {
+  const errors: YAMLParseError[] = [];
+  visit(tree, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key)) continue;
+        const [start = 0, end = 0] = key.range ?? [];
+        if (seen.has(key.value))
+          errors.push(new YAMLParseError([start, end], "DUPLICATE_KEY", "Map keys must be unique"));
+        seen.add(key.value);
+      }
+    },
+  });
+  return errors.sort((one, other) => one.pos[0] - other.pos[0]);
+}
+
+/**
+ * Parses the text of a YAML file.
+ *
+ * @param file Used in messages only.
+ * @throws InputError with the first few errors
+ */
+export function parseYamlFile(text: string, file: string, options?: Options): Omit<ParsedYaml, "errors"> {
+  requireShallow(text, file);
+  const { trees, errors, lines } = parseYaml(text, options);
+  if (errors.length > 0) throw new InputError(yamlProblems(errors, { text, lines, file }));
+  return { trees, lines };
+}
+
+/**
+ * Returns the content of a YAML file that has at most one document.
+ *
+ * @throws InputError
+ */
+export function yamlValue(text: string, file: string): unknown {
+  const [tree, second] = parseYamlFile(text, file).trees;
+  if (second !== undefined) throw refusal(file, "the file has a second YAML document.", "Remove it.");
+  try {
+    return tree?.toJS();
+  } catch (error) {
+    throw refusal(file, `not valid YAML: ${messageOf(error)}.`);
+  }
+}
+
+/** Levels of lists and mappings inside each other, far more than any file needs. */
+const mostLevels = 500;
+
+/**
+ * Looks for brackets and dashes that nest too deeply, before a parser spends minutes on them.
+ *
+ * @throws InputError
+ */
+export function requireShallow(text: string, file: string): void {
+  let level = 0;
+  let isDeep = new RegExp(`(?:[-?] +){${mostLevels}}`).test(text);
+  for (let at = 0; at < text.length && !isDeep; at += 1) {
+    const character = text[at];
+    if (character === "[" || character === "{") level += 1;
+    else if (character === "]" || character === "}") level = Math.max(0, level - 1);
+    isDeep = level > mostLevels;
+  }
+  if (isDeep) throw refusal(file, `lists and mappings are nested more than ${mostLevels} levels deep.`);
+}

@@ -1,0 +1,43 @@
+import { type JsonSchema, nodesAt } from "../json-schema.ts";
+import { bracedNumber, digitsLostIn } from "./exact-numbers.ts";
+
+/** True for what may stand where a `plainText` does. */
+export const takesPlainText = (nodes: readonly JsonSchema[]): boolean =>
+  nodes.some(({ type }) => String(type) === "string,number,boolean");
+
+/**
+ * Puts the text of the file in place of numbers and booleans where the schema takes a `plainText`: `01234` is no 1234. In a field
+ * marked `exactNumbers`, a number that JavaScript would round keeps its digits.
+ *
+ * @param texts The same as `value`, with the text of each number and boolean
+ * @param rounded Called for each integer that is rounded because its field holds a floating-point number
+ */
+export function withTexts(
+  value: unknown,
+  texts: unknown,
+  schema: () => JsonSchema,
+  rounded: (path: readonly PropertyKey[], digits: string, value: number) => void,
+): unknown {
+  const replace = (found: unknown, text: unknown, path: readonly PropertyKey[]): unknown => {
+    if (Array.isArray(found) && Array.isArray(text)) {
+      return found.map((item, index) => replace(item, text[index], [...path, index]));
+    }
+    if (typeof found === "object" && found !== null) {
+      const inner = Object(text) as Readonly<Record<string, unknown>>;
+      return Object.fromEntries(
+        Object.entries(found).map(([key, one]) => [key, replace(one, inner[key], [...path, key])]),
+      );
+    }
+    const isChanged = (typeof found === "number" || typeof found === "boolean") && String(found) !== text;
+    if (!isChanged) return found;
+    const root = schema();
+    if (takesPlainText(nodesAt(root, path))) return text;
+    const digits = typeof found === "number" ? digitsLostIn(found, String(text)) : undefined;
+    if (digits === undefined) return found;
+    const isExact = path.some((_, depth) => nodesAt(root, path.slice(0, depth + 1)).some((node) => node.exactNumbers));
+    if (isExact) return bracedNumber(digits);
+    if (Math.abs(Number(found)) > Number.MAX_SAFE_INTEGER) rounded(path, digits, Number(found));
+    return found;
+  };
+  return replace(value, texts, []);
+}

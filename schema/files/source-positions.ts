@@ -1,0 +1,43 @@
+import { isMap, isNode, isPair, isSeq, type LineCounter } from "yaml";
+import { type Path, segmentsOf } from "../advice/zod-issues.ts";
+import type { Problem } from "../errors.ts";
+
+/** Tells where a path is: `file:line`, as precise as can be. */
+export type Locate = (path: Path) => string | undefined;
+
+/** A problem with the place of its path, which `segments` has where it may hold dots. */
+export function placed({ segments, ...problem }: Problem & { readonly segments?: Path }, locate: Locate): Problem {
+  const at = locate(segments ?? segmentsOf(problem.path));
+  return { ...problem, ...(at === undefined ? {} : { at }) };
+}
+
+/** Finds paths of a parsed YAML document by the line of their key, or of the nearest one above. */
+export function locateIn(contents: unknown, lines: LineCounter, file: string): Locate {
+  return (path) => {
+    for (let length = path.length; length >= 0; length -= 1) {
+      const offset = offsetOf(contents, path.slice(0, length));
+      if (offset !== undefined) {
+        return `${file}:${lines.linePos(offset).line}`;
+      }
+    }
+    return file;
+  };
+}
+
+/** Offset of the key (or list item) a path ends at, in the parsed YAML tree. */
+function offsetOf(root: unknown, path: Path): number | undefined {
+  let node = root;
+  let start = isNode(root) ? root.range?.[0] : undefined;
+  for (const segment of path) {
+    const item: unknown = isMap(node)
+      ? node.items.find(({ key }) => String(key) === String(segment))
+      : isSeq(node)
+        ? node.items[Number(segment)]
+        : undefined;
+    const told = isPair(item) ? item.key : item;
+    if (!isNode(told)) return undefined;
+    start = told.range?.[0];
+    node = isPair(item) ? item.value : item;
+  }
+  return start;
+}

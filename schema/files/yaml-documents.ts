@@ -1,0 +1,177 @@
+import {
+  type Document,
+  isAlias,
+  isCollection,
+  isMap,
+  isNode,
+  isScalar,
+  parseDocument,
+  Scalar,
+  type ScalarTag,
+  type Tags,
+  visit,
+} from "yaml";
+import { type Path, pathText } from "../advice/zod-issues.ts";
+import { InputError, messageOf, refusal } from "../errors.ts";
+import { includeFiles } from "./included-files.ts";
+import { parseYamlFile } from "./parse-yaml.ts";
+import { type Locate, locateIn } from "./source-positions.ts";
+
+/** Numbers are written back as they were read: `01234` stays that. */
+const customTags = (tags: Tags): Tags =>
+  tags.map((tag) => (typeof tag === "object" && /:(int|float)$/.test(tag.tag) ? keepingSource(tag as ScalarTag) : tag));
+
+const keepingSource = (tag: ScalarTag): ScalarTag => ({
+  ...tag,
+  stringify: (item, ...rest) =>
+    item.source !== undefined && Number(item.source) === item.value
+      ? item.source
+      : (tag.stringify?.(item, ...rest) ?? String(item.value)),
+});
+
+/** Turns integer keys beyond 2^53 into strings, because converting a mapping to an object would round them. */
+function keepLargeKeys(tree: Document): void {
+  visit(tree, {
+    Scalar: (place, node) => {
+      if (place === "key" && typeof node.value === "number" && /^-?\d{16,}$/.test(node.source ?? ""))
+        node.value = node.source;
+    },
+  });
+}
+
+/** Returns a value whose numbers remember how they were written. `texts` is the same value with numbers as their source. */
+function withSources(value: unknown, texts: unknown): unknown {
+  if (typeof value === "number") return Object.assign(new Scalar(value), { source: String(texts) });
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.entries(value).map(([key, inner]) => [key, withSources(inner, Object(texts)[key])] as const);
+  return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
+}
+
+/** Entries of a list, those that are left out included. */
+const longestList = 1_000;
+
+const options = { merge: true, prettyErrors: false, uniqueKeys: true, customTags } as const;
+
+/** One document of a YAML file. Its fields can be given other values. */
+export class YamlDocument {
+  readonly file: string;
+  readonly tree: Document;
+  /** The content of other files stands in it, where its own names them. */
+  readonly includes: boolean;
+  readonly #locate: Locate;
+  readonly #changed: Path[] = [];
+
+  constructor(file: string, tree: Document, locate: Locate, includes = false) {
+    this.file = file;
+    this.tree = tree;
+    this.includes = includes;
+    this.#locate = locate;
+    keepLargeKeys(tree);
+  }
+
+  /** Its content, with the values that aliases and merge keys stand for. */
+  get value(): unknown {
+    try {
+      return this.tree.toJS();
+    } catch (error) {
+      throw refusal(this.file, `not valid YAML: ${messageOf(error)}.`);
+    }
+  }
+
+  /** The same as {@link value}, with the text of each number and boolean as it was written. */
+  get texts(): unknown {
+    const copy = this.tree.clone();
+    visit(copy, {
+      Scalar: (key, node) => {
+        if (key !== "key" && ["number", "boolean"].includes(typeof node.value)) node.value = node.source ?? node.value;
+      },
+    });
+    return copy.toJS();
+  }
+
+  valueAt(path: Path): unknown {
+    return path.reduce(
+      (value, key) => (value as Readonly<Record<PropertyKey, unknown>> | undefined)?.[key],
+      this.value,
+    );
+  }
+
+  /** Tells where a path is: the line in the file, or `--set` for a field with another value than the file has. */
+  readonly locate: Locate = (path) =>
+    this.#changed.some((changed) => changed.every((segment, depth) => segment === path[depth]))
+      ? "--set"
+      : this.#locate(path);
+
+  /**
+   * Gives a field the value that a text would have there.
+   *
+   * @throws InputError when there can be no such field
+   */
+  set(path: Path, text: string): void {
+    try {
+      this.#set(path, text);
+    } catch (error) {
+      if (error instanceof InputError) throw error;
+      const rule = `it cannot be set to ${JSON.stringify(text)}: ${messageOf(error)}.`;
+      const fix = "Write --set network.replicas=5, with the path of a field.";
+      throw new InputError([{ at: "--set", path: pathText(path), rule, fix }]);
+    }
+  }
+
+  #set(path: Path, text: string): void {
+    const written = parseDocument(text, options);
+    const [invalid] = written.errors;
+    if (invalid !== undefined) throw invalid;
+    this.#ownParents(path);
+    const isInMap = (depth: number): boolean => isMap(this.tree.getIn(path.slice(0, depth), true));
+    const isTooFar = (segment: PropertyKey): boolean => typeof segment === "number" && segment >= longestList;
+    if (path.some((segment, depth) => isTooFar(segment) && !isInMap(depth)))
+      throw new Error("the list index is too large");
+    const before = this.tree.getIn(path, true);
+    const value = written.contents;
+    if (value !== null && !isAlias(value) && isNode(before) && !isAlias(before) && before.anchor !== undefined) {
+      value.anchor = before.anchor; // aliases of the field follow it, as they would in the file
+    }
+    this.tree.setIn(path, value);
+    includeFiles(this.tree, this.file, () => "--set");
+    keepLargeKeys(this.tree);
+    this.#changed.push(path);
+  }
+
+  /** Copies parents of a field that are written elsewhere and stand here by an alias or a merge key. */
+  #ownParents(path: Path): void {
+    for (let depth = 1; depth < path.length; depth += 1) {
+      const parent = path.slice(0, depth);
+      if (isCollection(this.tree.getIn(parent, true))) continue;
+      const value = this.valueAt(parent);
+      if (typeof value !== "object" || value === null) continue;
+      const texts = parent.reduce((inner, key) => Object(inner)[key], this.texts);
+      this.tree.setIn(parent, this.tree.createNode(withSources(value, texts)));
+    }
+  }
+
+  toString(): string {
+    return this.tree.toString({ lineWidth: 0 });
+  }
+}
+
+/**
+ * The documents of a YAML file, without empty ones.
+ *
+ * @param file Used in messages only.
+ * @throws InputError when it is no YAML
+ */
+export function readDocuments(text: string, file: string): YamlDocument[] {
+  const { trees, lines } = parseYamlFile(text, file, options);
+  return trees
+    .filter(({ contents }) => !isScalar(contents) || contents.value !== null)
+    .map((tree) => {
+      const locate = locateIn(tree.contents, lines, file); // before lines come in from elsewhere
+      const includes = includeFiles(tree, file, (offset) => `${file}:${lines.linePos(offset).line}`);
+      return new YamlDocument(file, tree, locate, includes);
+    });
+}
+
+/** Texts of documents as one file. */
+export const joinDocuments = (texts: readonly string[]): string =>
+  texts.length === 1 ? texts.join("") : texts.map((text) => `---\n${text.replace(/^---\n/, "")}`).join("");

@@ -1,0 +1,113 @@
+import type { Link, LinkGroups } from "./links.ts";
+
+/** Evidence lists links one by one up to this number, which covers every fault in a network of 200 members. */
+const mostListed = 40_000;
+
+type Ends = ReadonlyMap<string, ReadonlySet<string>>;
+
+/** A set of directed links. Pods of one group share their set of peers, so its size in memory is linear in the members. */
+export class LinkSet {
+  /** Absent for a set that was made from a list. */
+  readonly groups: LinkGroups | undefined;
+  readonly #receivers: Ends;
+  readonly #senders: Ends;
+  readonly #except: { readonly receivers: Ends; readonly senders: Ends };
+
+  constructor(links: LinkGroups | readonly Link[]) {
+    const groups = "from" in links ? links : undefined;
+    const endsOf = (own: keyof Link, other: keyof Link): Ends =>
+      "from" in links ? groupEnds(links[own], links[other], links.bothWays) : listEnds(links, own, other);
+    const { except = [] } = groups ?? {};
+    this.groups = groups;
+    this.#receivers = endsOf("from", "to");
+    this.#senders = endsOf("to", "from");
+    this.#except = { receivers: listEnds(except, "from", "to"), senders: listEnds(except, "to", "from") };
+  }
+
+  get size(): number {
+    return [...this.#receivers.keys()].reduce((sum, pod) => sum + this.countFrom(pod), 0);
+  }
+
+  /** The pods at either end of any link. */
+  get pods(): string[] {
+    const all = new Set([...this.#receivers.keys(), ...this.#senders.keys()]);
+    return [...all].filter((pod) => this.countFrom(pod) + this.countTo(pod) > 0);
+  }
+
+  has(from: string, to: string): boolean {
+    return from !== to && this.spans(from, to) && this.#except.receivers.get(from)?.has(to) !== true;
+  }
+
+  countFrom(pod: string): number {
+    return countOthers(this.#receivers, pod) - countOthers(this.#except.receivers, pod);
+  }
+
+  countTo(pod: string): number {
+    return countOthers(this.#senders, pod) - countOthers(this.#except.senders, pod);
+  }
+
+  /** Returns a key that is equal for pods that {@link spans} treats alike. */
+  sideOf(pod: string): string {
+    const receivers = this.#receivers.get(pod);
+    const senders = this.#senders.get(pod);
+    if (this.groups === undefined) return [...(receivers ?? []), "", ...(senders ?? [])].join();
+    // Each group is one set, so its first pod and its size identify it.
+    return [receivers, senders].map((ends) => `${ends?.values().next().value}:${ends?.size}`).join();
+  }
+
+  /** Like {@link has}, but for the sides of two pods: it ignores exceptions, and a pod may stand for others on its side. */
+  spans(from: string, to: string): boolean {
+    return this.#receivers.get(from)?.has(to) === true;
+  }
+
+  /** Returns the senders whose link to a pod is left out although {@link spans} includes it. */
+  exceptionsTo(pod: string): string[] {
+    return [...(this.#except.senders.get(pod) ?? [])];
+  }
+
+  *[Symbol.iterator](): Generator<Link> {
+    for (const [from, receivers] of this.#receivers)
+      for (const to of receivers) if (this.has(from, to)) yield { from, to };
+  }
+}
+
+const countOthers = (ends: Ends, pod: string): number =>
+  (ends.get(pod)?.size ?? 0) - (ends.get(pod)?.has(pod) === true ? 1 : 0);
+
+const listEnds = (links: readonly Link[], own: keyof Link, other: keyof Link): Ends =>
+  new Map(
+    [...Map.groupBy(links, (link) => link[own])].map(([pod, some]) => [pod, new Set(some.map((one) => one[other]))]),
+  );
+
+function groupEnds(own: readonly string[], other: readonly string[], bothWays: boolean): Ends {
+  const first = new Set(own);
+  const second = new Set(other);
+  const all = new Set([...own, ...other]);
+  const ends = new Map(own.map((pod) => [pod, second]));
+  if (bothWays) for (const pod of other) ends.set(pod, first.has(pod) ? all : first);
+  return ends;
+}
+
+interface OnLinks {
+  readonly links?: readonly Link[] | undefined;
+  readonly linkGroups?: LinkGroups | undefined;
+}
+
+const known = new WeakMap<object, LinkSet>();
+
+/** Returns the links that a fault was on. It is undefined for a fault of members, and before a fault has chosen its links. */
+export function linksOf({ links, linkGroups }: OnLinks): LinkSet | undefined {
+  const stored = linkGroups ?? links;
+  if (stored === undefined) return undefined;
+  const set = known.get(stored) ?? new LinkSet(stored);
+  known.set(stored, set);
+  return set;
+}
+
+export const isOnLinks = ({ links, linkGroups }: OnLinks): boolean => (linkGroups ?? links) !== undefined;
+
+/** Adds the list of single links to the evidence of a fault, unless it would be too long. The conductor itself keeps only the groups. */
+export function withLinkList<Fault extends OnLinks>(fault: Fault): Fault {
+  const links = linksOf(fault);
+  return links === undefined || links.size > mostListed ? fault : { ...fault, links: [...links] };
+}

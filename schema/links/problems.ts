@@ -1,0 +1,72 @@
+import { type Finding, upTo } from "../advice/fixes.ts";
+import { isPlace } from "../placement/zones.ts";
+import type { LinkChoice, LinkEnd } from "./links.ts";
+
+interface Network {
+  readonly members: number;
+  /** Most members that can hold each role at one time. */
+  readonly holders: Readonly<Record<string, number>>;
+}
+
+/** Fewest members with which a pattern names any link. */
+const fewest = { all: 2, halves: 2, bridge: 3, ring: 4 } as const;
+
+/** Refuses links that a network does not have. */
+export function linkProblems(links: LinkChoice, network: Network, path: string): Finding[] {
+  const { members } = network;
+  if (members < 2) {
+    const owner = path.replace("].links", "]"); // a whole fault, or the links of the network
+    return [{ path, rule: "the network has one member, so there are no links.", fix: { [owner]: null } }];
+  }
+  if (typeof links === "string") {
+    return members >= fewest[links]
+      ? []
+      : [{ path, rule: `${links} needs ${fewest[links]} members, and there are ${members}.`, fix: { [path]: "all" } }];
+  }
+  const ends = Object.entries(links).flatMap(([name, value]: [string, LinkEnd | readonly LinkEnd[]]) =>
+    Array.isArray(value)
+      ? value.map((end: LinkEnd, index) => ({ end, path: `${path}.${name}[${index}]` }))
+      : [{ end: value as LinkEnd, path: `${path}.${name}` }],
+  );
+  const problems = ends.flatMap(({ end, path: place }) =>
+    end === "others" ? [] : memberProblems(end, network, place),
+  );
+  if (ends.every(({ end }) => end === "others")) {
+    problems.push({ path, rule: "others are those not named, and none is named.", fix: { [path]: "all" } });
+  }
+  const [only] = ends;
+  if ("isolate" in links && only !== undefined && namedBy(only.end, network) >= members) {
+    problems.push({ path, rule: "all members are named, so no other is left.", fix: { [path]: "all" } });
+  }
+  return problems;
+}
+
+/** Most members that an end can stand for. */
+function namedBy(end: LinkEnd, { members, holders }: Network): number {
+  if (end === "others" || isPlace(end)) return 0;
+  if ("ordinals" in end) return new Set(end.ordinals).size;
+  return "share" in end ? Math.round(end.share * members) : (end.count ?? holders[end.role] ?? 0);
+}
+
+/** Refuses members that a network does not have. */
+export function memberProblems(
+  chosen: Exclude<LinkEnd, "others">,
+  { members, holders }: Network,
+  path: string,
+): Finding[] {
+  if ("share" in chosen || isPlace(chosen)) return [];
+  if ("ordinals" in chosen) {
+    const missing = chosen.ordinals.filter((ordinal) => ordinal >= members);
+    const rule = `there is no member ${missing.join(", ")} among ${members}, which are 0 to ${members - 1}.`;
+    return missing.length === 0 ? [] : [{ path: `${path}.ordinals`, rule, fix: { [`${path}.ordinals`]: [0] } }];
+  }
+  const most = holders[chosen.role] ?? 0;
+  if (most === 0) {
+    const held = Object.keys(holders).filter((role) => (holders[role] ?? 0) > 0);
+    const rule = `no member of this network is ever a ${chosen.role}.`;
+    return [{ path: `${path}.role`, rule, fix: held.map((role) => ({ [`${path}.role`]: role })) }];
+  }
+  const rule = `${chosen.count} members cannot be hit: at most ${most} can be a ${chosen.role} at one time.`;
+  const fix = { [`${path}.count`]: upTo(1, most) };
+  return (chosen.count ?? 1) <= most ? [] : [{ path: `${path}.count`, rule, fix }];
+}

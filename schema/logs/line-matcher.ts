@@ -1,0 +1,44 @@
+// biome-ignore-all lint/suspicious/noControlCharactersInRegex: this file removes control characters
+
+import { compilePattern } from "../expressions/regex.ts";
+import { codeOf, tokenize } from "../expressions/regex-syntax.ts";
+
+/**
+ * The escape sequences of ECMA-48: control sequences (colors, cursor movement), control strings (titles, hyperlinks) and all others. An
+ * unterminated string loses only its introducer, so it cannot hide the rest of the line.
+ */
+const escapeSequences =
+  /(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|(?:\x1b[\]PX^_]|[\x90\x9d-\x9f])[^\x07\x1b\x90\x9c-\x9f]*(?:\x07|\x1b\\|\x9c)|\x1b[ -/]*[0-~]/g;
+const controls = /[\x00-\x1f\x7f-\x9f]/g;
+
+/**
+ * Returns a log line as `orrery logs` prints it and as patterns see it: without escape sequences and final carriage returns, and with a
+ * space for every other control character.
+ *
+ * @param kept Control characters that stay as they are
+ */
+export function visibleText(line: string, kept = ""): string {
+  if (line.search(controls) < 0) return line;
+  const plain = line.replaceAll(escapeSequences, "");
+  const trimmed = kept.includes("\r") ? plain : plain.replace(/(?<!\r)\r+$/, "");
+  return trimmed.replaceAll(controls, (control) => (kept.includes(control) ? control : " "));
+}
+
+/** The rest of a color code, in a pattern that omits the escape character: `\[31m`, `\[1;3[0-9]m`, `\[\d+m`, `;31m`. */
+const colorCode =
+  /(?:\\\[(?:[\d;]|\\d|\[[\d;\\d-]+\])(?:[\d;*+?]|\\d|\[[\d;\\d-]+\])*|;[39]\d)m(?!s\b|\\?\])|\b[39][0-7]m[A-Z]/;
+
+/**
+ * Compiles a pattern for log lines as the member wrote them. It is matched against their visible text, except that a pattern sees the
+ * tabs or carriage returns that it names, and the raw line if it names a color code or another control character.
+ *
+ * @returns a test, to be called within `withTimeLimit`
+ */
+export function lineMatcher(source: string): (line: string) => boolean {
+  const { test } = compilePattern(source, true); // an experiment that is not recorded has been validated
+  const tokens = tokenize(source);
+  const named = tokens.map((token) => String.fromCharCode(Math.min(codeOf(token) ?? 32, 0xff))).join("");
+  const kept = named.match(controls)?.join("") ?? "";
+  const isRaw = /[^\t\n\r]/.test(kept) || colorCode.test(source) || tokens.some(({ text }) => text === "[:cntrl:]");
+  return isRaw ? test : (line) => test(visibleText(line, kept));
+}

@@ -1,0 +1,39 @@
+import type { Finding } from "../advice/fixes.ts";
+import type { Experiment } from "../experiment.ts";
+import { hasEmptyAlternative, logPatternError, otherReadings, unambiguous } from "../expressions/regex-dialects.ts";
+import { quote } from "../expressions/regex-syntax.ts";
+
+const patternsIn = ({ objectives, faults }: Experiment): (readonly [path: string, pattern: string])[] => [
+  ...objectives.flatMap(({ log }, index) => (log === undefined ? [] : [[`objectives[${index}].log`, log] as const])),
+  ...faults.flatMap(({ when }, index) =>
+    when && "log" in when ? [[`faults[${index}].at.log`, when.log] as const] : [],
+  ),
+];
+
+/** Refuses log patterns that are malformed or cannot match what their author intended. */
+export const logProblems = (experiment: Experiment): Finding[] =>
+  patternsIn(experiment).flatMap(([path, pattern]) => {
+    const { message, spelling } = logPatternError(pattern) ?? {};
+    if (message === undefined) return [];
+    const isUsable = spelling !== undefined && spelling !== "" && logPatternError(spelling) === undefined;
+    const fix = isUsable ? { [path]: spelling } : "Write a regular expression in RE2 syntax, such as (?i)panic|fatal.";
+    return { path, rule: `the pattern cannot be used: ${message}.`, fix };
+  });
+
+/** Warns about log patterns that are valid, but probably mean something else to their author. */
+export const logWarnings = (experiment: Experiment): Finding[] =>
+  patternsIn(experiment).flatMap(([path, pattern]): Finding[] => {
+    if (hasEmptyAlternative(pattern)) {
+      return [
+        {
+          path,
+          rule: "the pattern has an empty alternative, so it matches every line.",
+          fix: { [path]: quote(pattern) },
+        },
+      ];
+    }
+    const reading = otherReadings(pattern).find(({ isLikely }) => isLikely);
+    if (reading === undefined) return [];
+    const rule = `the pattern looks like ${reading.dialect}, but is read as RE2, where these operators are ordinary characters.`;
+    return [{ path, rule, fix: [{ [path]: reading.spelling }, { [path]: unambiguous(pattern) }] }];
+  });

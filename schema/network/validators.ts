@@ -1,0 +1,178 @@
+import { z } from "zod";
+import { type Finding, Sample } from "../advice/fixes.ts";
+import type { Edit } from "../errors.ts";
+import type { LinkEnd } from "../links/links.ts";
+import { mostPods } from "./member-pods.ts";
+
+/** The voting weight of each member, and the members that have a twin. Twin `n` is the pod with the ordinal `weights.length + n`. */
+export interface Validators {
+  readonly weights: readonly number[];
+  readonly twins: readonly number[];
+}
+
+export const weightsSchema = z
+  .array(z.int().min(0).max(1_000_000_000))
+  .min(1)
+  .max(mostPods)
+  .meta({
+    description: "Voting weight of each member, which `setup` receives as ORRERY_WEIGHTS. Default: 1 for each member.",
+    examples: [[7, 2, 2]],
+  });
+
+export const twinsOfSchema = z
+  .array(
+    z
+      .int()
+      .min(0)
+      .max(mostPods - 1),
+  )
+  .min(1)
+  .max(64)
+  .meta({ description: "Ordinals of the members that run twice. Twins get the next free ordinals.", examples: [[0]] });
+
+/**
+ * Finds ordinals in `twins.of` that do not fit the members that vote.
+ *
+ * @param more The edit that adds members to a network that is too small
+ */
+export const twinsOfProblem = (of: readonly number[], members: number, more: Edit): Finding | false =>
+  (new Set(of).size < of.length || of.some((ordinal) => ordinal >= members) || members - of.length < 2) && {
+    path: "network.twins.of",
+    rule: `it must name distinct members from 0 to ${members - 1}, and leave at least two honest members to compare.`,
+    fix: members < 3 ? more : { "network.twins.of": [0] },
+  };
+
+const total = (weights: readonly number[]): number => weights.reduce((sum, weight) => sum + weight, 0);
+
+/** Returns the ordinals of the additional pods. */
+const copiesOf = ({ weights, twins }: Validators): number[] => twins.map((_, index) => weights.length + index);
+
+const honestOf = ({ weights, twins }: Validators): number[] =>
+  [...weights.keys()].filter((one) => !twins.includes(one));
+
+const heaviestFirst = (ordinals: readonly number[], { weights }: Validators): number[] =>
+  ordinals.toSorted((one, other) => (weights[other] ?? 0) - (weights[one] ?? 0));
+
+/** Returns the fields that the endpoint of a pod has in addition. Networks without weights and twins have none. */
+export function validatorFields(ordinal: number, validators: Validators) {
+  const { weights, twins } = validators;
+  const twin = twins[ordinal - weights.length] ?? copiesOf(validators)[twins.indexOf(ordinal)];
+  return { ...(twins.length > 0 && { weight: weights[ordinal] ?? 0 }), ...(twin !== undefined && { twin }) };
+}
+
+/** Returns whether a pod is a twin or the member that a twin duplicates. */
+export const isTwin = ({ twin }: { readonly twin?: number | undefined }): boolean => twin !== undefined;
+
+/** Returns the members that are neither a twin nor have one. Only these get load and are judged. */
+export const honestMembers = <Member extends { readonly twin?: number | undefined }>(
+  members: readonly Member[],
+): Member[] => members.filter((member) => !isTwin(member));
+
+/** Takes the heaviest members first, as long as their weight stays under a share of all weight. */
+function under(parts: number, whole: number, validators: Validators): number[] {
+  const { weights } = validators;
+  let taken = 0;
+  return heaviestFirst([...weights.keys()], validators).filter((ordinal) => {
+    const weight = weights[ordinal] ?? 0;
+    const fits = weight > 0 && (taken + weight) * whole < parts * total(weights);
+    if (fits) taken += weight;
+    return fits;
+  });
+}
+
+const bounds = ["under 1/3", "over 1/3", "under 2/3", "over 2/3"] as const;
+
+function byWeight(bound: (typeof bounds)[number], validators: Validators): number[] {
+  const { weights, twins } = validators;
+  const thirds = bound.endsWith("1/3") ? 1 : 2;
+  const rest = under(3 - thirds, 3, validators);
+  const chosen = bound.startsWith("under")
+    ? under(thirds, 3, validators)
+    : [...weights.keys()].filter((ordinal) => weights[ordinal] !== 0 && !rest.includes(ordinal));
+  const copies = copiesOf(validators).filter((_, index) => chosen.includes(twins[index] ?? -1));
+  return [...chosen, ...copies].sort((one, other) => one - other);
+}
+
+/** Puts each member that has a twin on one side and its twin on the other, and divides the honest weight as evenly as possible. */
+export function sidesOf(validators: Validators): [number[], number[]] {
+  const sides: [number[], number[]] = [[], []];
+  const weightOf = (side: readonly number[]): number => total(side.map((ordinal) => validators.weights[ordinal] ?? 0));
+  for (const ordinal of heaviestFirst(honestOf(validators), validators))
+    sides[weightOf(sides[0]) <= weightOf(sides[1]) ? 0 : 1].push(ordinal);
+  return [
+    [...validators.twins, ...sides[0]],
+    [...copiesOf(validators), ...sides[1]],
+  ];
+}
+
+const byOrdinal = new Sample({ ordinals: [0] }, "{ordinals: [0]} or other members");
+
+function refuse(context: z.RefinementCtx, message: string, value = byOrdinal): never {
+  context.addIssue({ code: "custom", message, continue: true, params: { value } });
+  return { ordinals: [0] } as never;
+}
+
+/**
+ * Returns the ways to select members that depend on the validators alone. They are resolved to ordinals when the file is read.
+ *
+ * @param usualCount The number of members of a role if the file gives none. Default: all
+ */
+export function validatorTargets(validators: Validators | undefined, usualCount?: number) {
+  if (validators === undefined) return [];
+  const role = z
+    .strictObject({
+      role: z.enum(["twin", "honest"]).meta({
+        description: "twin: the additional pods, then the members that they duplicate. honest: all other members.",
+      }),
+      count: z
+        .int()
+        .min(1)
+        .max(mostPods)
+        .optional()
+        .meta({ description: "Number of members with this role.", unit: "members" }),
+    })
+    .transform(({ role, count = usualCount }, context) => {
+      const all = role === "honest" ? honestOf(validators) : [...copiesOf(validators), ...validators.twins];
+      if (all.length >= (count ?? 1)) return { ordinals: all.slice(0, count) };
+      return refuse(context, `the network has ${all.length} pods with the role ${role}, as set by network.twins`);
+    });
+  const weight = z
+    .strictObject({
+      weight: z
+        .enum(bounds)
+        .meta({ description: "Members with just under or just over this share of the voting weight." }),
+    })
+    .transform(({ weight }, context) => {
+      const ordinals = byWeight(weight, validators);
+      return ordinals.length > 0 ? { ordinals } : refuse(context, `no member has ${weight} of the voting weight`);
+    });
+  return [role, weight];
+}
+
+/** Links around one group of members, and around another group on every second repetition. */
+export interface AlternatingLinks {
+  readonly isolate: LinkEnd;
+  readonly alternate: LinkEnd;
+}
+
+/** Returns the patterns of links that separate twins. */
+export function twinLinks(validators: Validators | undefined) {
+  if (validators === undefined) return [];
+  const pattern = z.enum(["twins", "alternating-twins"]).meta({
+    description:
+      "twins: each copy stays with a different part of the honest members. alternating-twins: one copy is isolated, and the other one on every second repetition.",
+  });
+  return [
+    pattern.transform((name, context): AlternatingLinks | { between: [LinkEnd, LinkEnd] } => {
+      if (validators.twins.length === 0)
+        refuse(
+          context,
+          "the network has no twins, because network.twins is not set",
+          new Sample("halves", "halves or other links"),
+        );
+      const [one, other] = sidesOf(validators);
+      if (name === "twins") return { between: [{ ordinals: one }, { ordinals: other }] };
+      return { isolate: { ordinals: copiesOf(validators) }, alternate: { ordinals: [...validators.twins] } };
+    }),
+  ];
+}

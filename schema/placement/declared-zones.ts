@@ -1,0 +1,98 @@
+import { type Finding, found } from "../advice/fixes.ts";
+import { nameSome } from "../errors.ts";
+import type { Experiment } from "../experiment.ts";
+import type { Toleration } from "./section.ts";
+import { mapPlaces, membersIn, type Place, partsOf, placesIn } from "./zones.ts";
+
+type Placed = Pick<Experiment, "placement">;
+
+/** Returns the tolerations as Kubernetes expects them. */
+export const tolerationsOf = ({ placement }: Placed): Toleration[] =>
+  (placement?.tolerations ?? []).map((one) => ({
+    ...one,
+    operator: one.operator ?? (one.value === undefined ? "Exists" : "Equal"),
+  }));
+
+/** Returns the declared zone of each member by ordinal, or undefined if the experiment declares no zones. */
+export function declaredZones({ placement }: Placed, members: number): ReadonlyMap<number, string> | undefined {
+  const { zones } = placement ?? {};
+  if (zones === undefined) return undefined;
+  return new Map(
+    Array.isArray(zones)
+      ? Array.from({ length: members }, (_, ordinal) => [ordinal, zones[ordinal % zones.length] ?? ""] as const)
+      : Object.entries(zones).flatMap(([zone, ordinals]) => ordinals.map((ordinal) => [ordinal, zone] as const)),
+  );
+}
+
+/** Returns the nodes and zones that faults and actions select, with their paths. */
+export const placesOf = ({ faults, actions }: Pick<Experiment, "faults" | "actions">) => [
+  ...faults.flatMap((fault, index) =>
+    "links" in fault
+      ? placesIn(fault.links, `faults[${index}].links`)
+      : placesIn(fault.target, `faults[${index}].target`),
+  ),
+  ...actions.flatMap(({ request }, index) => placesIn(request?.target, `actions[${index}].request.target`)),
+];
+
+/** True if faults select zones by the labels of nodes. */
+export const readsZoneLabels = (experiment: Experiment): boolean =>
+  experiment.placement?.zones === undefined && placesOf(experiment).some(({ place }) => "zone" in place);
+
+/** Replaces declared zones in faults and actions with the ordinals of their members. */
+export function withDeclaredZones(experiment: Experiment, members: number): Experiment {
+  const zones = declaredZones(experiment, members);
+  if (zones === undefined) return experiment;
+  const resolve = (place: Place) => {
+    const inside = "zone" in place ? membersIn(place, zones) : place;
+    return typeof inside === "string" ? place : inside;
+  };
+  const faults = experiment.faults.map((fault) =>
+    "links" in fault
+      ? { ...fault, links: mapPlaces(fault.links, resolve) }
+      : { ...fault, target: mapPlaces(fault.target, resolve) },
+  );
+  const actions = experiment.actions.map(({ request, ...action }) => ({
+    ...action,
+    ...(request && { request: { ...request, target: mapPlaces(request.target, resolve) } }),
+  }));
+  return { ...experiment, faults, actions } as Experiment;
+}
+
+/** Refuses zones and places that do not fit the members, and tolerations that Kubernetes would refuse. */
+export function placementProblems(experiment: Experiment, members: number): Finding[] {
+  const { zones: written = [], tolerations = [] } = experiment.placement ?? {};
+  const listed = Array.isArray(written) ? [] : Object.values(written).flat();
+  const zones = declaredZones(experiment, members);
+  const names = [...new Set(zones?.values())];
+  const wrong = new Set(listed.filter((ordinal, index) => ordinal >= members || listed.indexOf(ordinal) < index));
+  return [
+    ...found(
+      wrong.size > 0 && {
+        path: "placement.zones",
+        rule: `each ordinal must be from 0 to ${members - 1} and in one zone only, which is not true of ${nameSome([...wrong].map(String))}.`,
+        fix: ["correct these ordinals", { "placement.zones": Object.keys(written) }],
+      },
+    ),
+    ...tolerations.flatMap(({ key, operator, value }, index) =>
+      found(
+        (key === undefined ? operator === "Equal" || value !== undefined : operator === "Exists" && !!value) && {
+          path: `placement.tolerations[${index}]`,
+          rule: "a value needs a key and the operator Equal.",
+          fix: { [`placement.tolerations[${index}]`]: { key: key ?? "dedicated", value: value ?? "" } },
+        },
+      ),
+    ),
+    ...placesOf(experiment).flatMap(({ place, path }): Finding[] => {
+      const [kind, which] = partsOf(place);
+      const field = `${path}.${kind}`;
+      if (typeof which !== "string" && which.of >= members) {
+        const rule = `there is no member ${which.of} among ${members}, which are 0 to ${members - 1}.`;
+        return [{ path: `${field}.of`, rule, fix: { [`${field}.of`]: 0 } }];
+      }
+      const inside = kind === "zone" && zones !== undefined ? membersIn(place, zones) : undefined;
+      const fix =
+        names.length === 0 ? { "placement.zones": null } : names.slice(0, 5).map((name) => ({ [field]: name }));
+      return typeof inside === "string" ? [{ path: field, rule: `${inside}.`, fix }] : [];
+    }),
+  ];
+}

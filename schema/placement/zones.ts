@@ -1,0 +1,104 @@
+import { z } from "zod";
+import { nameSome } from "../errors.ts";
+
+/** Where a member's pod runs; null where that is not known. */
+export interface MemberPlace {
+  readonly pod: string;
+  readonly node: string | null;
+  readonly zone: string | null;
+}
+
+/** Describes the node that has more than half of the members. A cluster with one node leaves no choice, so it gets no warning. */
+export function sharedNodeText(
+  members: readonly Pick<MemberPlace, "pod" | "node">[],
+  nodes: number,
+): string | undefined {
+  if (nodes < 2 || members.length < 2) return undefined;
+  const [node, shared = []] =
+    [...Map.groupBy(members, (member) => member.node)].find(
+      ([name, own]) => name !== null && 2 * own.length > members.length,
+    ) ?? [];
+  return node === undefined
+    ? undefined
+    : `${shared.length} of ${members.length} members share node ${node} (${nameSome(shared.map(({ pod }) => pod))}), so they compete for its resources and would fail together`;
+}
+
+/** The node label that names a zone. */
+export const zoneLabel = "topology.kubernetes.io/zone";
+
+const selector = (what: string, example: string) =>
+  z
+    .union(
+      [
+        z.string().min(1).max(253),
+        z.strictObject({
+          of: z
+            .int()
+            .min(0)
+            .max(9_999)
+            .meta({ description: `Ordinal of a member, which stands for its ${what}.`, examples: [0] }),
+        }),
+      ],
+      { error: `a ${what} is a name, or {of: 0} for the ${what} of a member` },
+    )
+    .meta({ description: `All members in one ${what}: its name, or {of: <ordinal>}.`, examples: [example, { of: 0 }] });
+
+/** The ways to select members by where they run. The conductor resolves them when the fault starts. */
+export const placeSchemas = [
+  z.strictObject({ node: selector("node", "worker-1") }),
+  z.strictObject({ zone: selector("zone", "a") }),
+] as const;
+export type Place = z.output<(typeof placeSchemas)[number]>;
+
+/** Members by their ordinals. `place` names the node or zone that they were selected by, such as `zone a`. */
+export const ordinalsSchema = z.strictObject({
+  ordinals: z.array(z.int().min(0)).min(1),
+  place: z.string().optional(),
+});
+export type Ordinals = z.output<typeof ordinalsSchema>;
+
+export const isPlace = (selection: unknown): selection is Place =>
+  typeof selection === "object" && selection !== null && ("node" in selection || "zone" in selection);
+
+/** Returns the kind of a place and its selector. */
+export const partsOf = (place: Place) =>
+  "node" in place ? (["node", place.node] as const) : (["zone", place.zone] as const);
+
+/** `zone a`, `the node of member 0` */
+export function placeText(place: Place): string {
+  const [kind, which] = partsOf(place);
+  return typeof which === "string" ? `${kind} ${which}` : `the ${kind} of member ${which.of}`;
+}
+
+/**
+ * Finds the members in a place.
+ *
+ * @param names The node or zone of each member, by ordinal
+ * @returns the members, or the reason why there are none
+ */
+export function membersIn(place: Place, names: ReadonlyMap<number, string>): Ordinals | string {
+  const [kind, which] = partsOf(place);
+  const name = typeof which === "string" ? which : names.get(which.of);
+  const ordinals = [...names].flatMap(([ordinal, own]) => (own === name ? ordinal : []));
+  if (ordinals.length > 0) return { ordinals, place: `${kind} ${name}` };
+  const others = [...new Set(names.values())].sort();
+  const known =
+    others.length === 0 ? `no member has a ${kind}` : `the ${kind}s of the members are ${others.join(", ")}`;
+  return `no member is in ${placeText(place)}: ${known}`;
+}
+
+/** Returns a copy of a target, a choice of links or anything that contains them, with each place replaced. */
+export function mapPlaces<Value>(value: Value, replace: (place: Place, path: string) => unknown, path = ""): Value {
+  if (isPlace(value)) return replace(value, path) as Value;
+  if (Array.isArray(value)) return value.map((one, index) => mapPlaces(one, replace, `${path}[${index}]`)) as Value;
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.entries(value).map(([key, one]) => [key, mapPlaces(one, replace, `${path}.${key}`)]);
+  return Object.fromEntries(entries);
+}
+
+/** Returns the places in a target or a choice of links, with their paths. */
+export function placesIn(value: unknown, path = ""): { readonly place: Place; readonly path: string }[] {
+  const found: { place: Place; path: string }[] = [];
+  mapPlaces(value, (place, at) => found.push({ place, path: at }), path);
+  return found;
+}

@@ -1,0 +1,61 @@
+import { z } from "zod";
+import { sizeSchema } from "../units.ts";
+
+/** Sizes of the values of a load, in bytes: all the same, evenly spread between two, or several by weight. */
+const resolved = z.union([
+  z.number(),
+  z.strictObject({ from: z.number(), to: z.number() }),
+  z.array(z.strictObject({ size: z.number(), weight: z.number() })),
+]);
+export type ValueSizes = z.output<typeof resolved>;
+
+/** The same in the plan of a run. */
+export const plannedValueSizes = resolved;
+
+/** The field `valueSize` of a system's load parameters. */
+export const valueSizeSchema = (usual: string) => {
+  const size = sizeSchema({ min: "8B", max: "1Mi" });
+  const range = z
+    .strictObject({
+      from: size.meta({ description: "Lower bound of uniformly distributed sizes.", examples: ["64B"] }),
+      to: size.meta({ description: "Upper bound of the sizes.", examples: ["4Ki"] }),
+    })
+    .refine(({ from, to }) => from <= to, { error: "the smallest size is larger than the largest" });
+  const weighted = z.strictObject({
+    size: size.meta({ description: "One of several sizes.", examples: ["64Ki"] }),
+    weight: z
+      .number()
+      .positive()
+      .max(1_000_000)
+      .meta({ description: "Relative frequency of this size.", examples: [1] }),
+  });
+  return z
+    .union([size, range, z.array(weighted).min(1).max(100)], {
+      error: "values have one size, {from: 64B, to: 4Ki}, or [{size: 64B, weight: 9}, {size: 64Ki, weight: 1}]",
+    })
+    .prefault(usual)
+    .meta({ description: "Size of each value." });
+};
+
+export const averageSize = (sizes: ValueSizes): number =>
+  typeof sizes === "number"
+    ? sizes
+    : "from" in sizes
+      ? (sizes.from + sizes.to) / 2
+      : sizes.reduce((sum, { size, weight }) => sum + size * weight, 0) / weightOf(sizes);
+
+/** The size that a share of all values does not exceed: the median for 0.5. */
+export function sizeAt(sizes: ValueSizes, share: number): number {
+  if (typeof sizes === "number") return sizes;
+  if ("from" in sizes) return Math.min(sizes.to, Math.floor(sizes.from + share * (sizes.to - sizes.from + 1)));
+  let found = 0;
+  let before = 0;
+  for (const { size, weight } of sizes.toSorted((one, other) => one.size - other.size)) {
+    if (before <= share * weightOf(sizes)) found = size;
+    before += weight;
+  }
+  return found;
+}
+
+const weightOf = (sizes: readonly { readonly weight: number }[]): number =>
+  sizes.reduce((sum, { weight }) => sum + weight, 0);

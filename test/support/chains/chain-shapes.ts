@@ -1,0 +1,321 @@
+import { sleepUntil } from "../../../workloads/core/clock.ts";
+import { type BlockReader, NoBlock, UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { VirtualClock } from "../../unit/workloads/support/virtual-clock.ts";
+import {
+  judgeObserved,
+  loadFromMs,
+  randomOf,
+  readRecordings,
+  recordLoad,
+  sendTimes,
+  specOf,
+} from "./simulated-chain.ts";
+
+/** The ways in which sound chains differ. */
+export interface Shape {
+  readonly members: number;
+  readonly workers: number;
+  readonly slotMs: number;
+  /** The answer for a height without a block. The chain has no such heights if this is absent. */
+  readonly emptyHeights?: "absent" | "previous" | "error";
+  readonly hasParents: boolean;
+  /** At most one of these is positive. Without both, every block is final. */
+  readonly depth: number;
+  readonly epochMs: number;
+  readonly firstHeight: number;
+  /** The head is 0 until the load begins. */
+  readonly startsWithLoad: boolean;
+  readonly hasEmptyBlocks: boolean;
+  readonly prunes: boolean;
+  /** A block can be read only once the next one exists, or after this time. */
+  readonly indexLag: "block" | number;
+}
+
+export const defects = {
+  fork: "agreement",
+  "healed fork": "agreement",
+  "shallow rewind": "retention",
+  "deep rewind": "retention",
+  halt: "recovery",
+  "stuck member": "catch-up",
+  "dropped transaction": "inclusion",
+  "duplicated transaction": "uniqueness",
+} as const;
+export type Defect = keyof typeof defects;
+
+export const plainShape: Shape = {
+  members: 3,
+  workers: 1,
+  slotMs: 500,
+  hasParents: false,
+  depth: 0,
+  epochMs: 0,
+  firstHeight: 1,
+  startsWithLoad: false,
+  hasEmptyBlocks: true,
+  prunes: false,
+  indexLag: 0,
+};
+
+export function randomShape(seed: number): Shape {
+  const { random, between, oneOf } = randomOf(seed);
+  const emptyHeights = oneOf<Shape["emptyHeights"]>(undefined, undefined, "absent", "absent", "previous", "error");
+  const finality = oneOf("head", "depth", "epochs");
+  return {
+    members: between(2, 4),
+    workers: oneOf(1, 1, 1, 2),
+    slotMs: oneOf(25, 250, 400, 500, 700),
+    ...(emptyHeights && { emptyHeights }),
+    hasParents: emptyHeights === "error" || random() < 0.4,
+    depth: finality === "depth" ? between(1, 3) : 0,
+    epochMs: finality === "epochs" ? oneOf(1_000, 1_500) : 0,
+    firstHeight: oneOf(1, 1, 5_000_000),
+    startsWithLoad: random() < 0.3,
+    hasEmptyBlocks: random() < 0.7,
+    prunes: random() < 0.3,
+    indexLag: oneOf<Shape["indexLag"]>(0, 0, "block", 600),
+  };
+}
+
+interface SimulatedBlock {
+  readonly height: number;
+  readonly atMs: number;
+  readonly hash: string;
+  readonly parent: string;
+  readonly transactions: readonly string[];
+}
+type Branch = readonly SimulatedBlock[];
+
+/** A member's chain is the part of a branch that existed at a time. */
+interface View {
+  readonly branch: Branch;
+  readonly atMs: number;
+  /** Finality has stopped at this time. */
+  readonly finalAtMs?: number;
+}
+
+const beginMs = -5_000;
+const horizonMs = 70_000;
+const keptMs = 6_000;
+
+/** Builds the branches of one chain. */
+class Branches {
+  readonly #shape: Shape;
+  readonly #sentMs: readonly number[];
+  readonly #emptySlots: readonly boolean[];
+
+  constructor(shape: Shape, seed: number) {
+    const { random } = randomOf(seed + 7);
+    this.#shape = shape;
+    this.#sentMs = Array.from({ length: shape.workers }, (_, worker) => sendTimes(worker)).flat();
+    const slots = (horizonMs - beginMs) / shape.slotMs + 1;
+    this.#emptySlots = Array.from({ length: slots }, () => shape.emptyHeights !== undefined && random() < 0.25);
+  }
+
+  /**
+   * Continues a prefix from a time on. A transaction enters the first block after it was sent, as often as `copies` says.
+   *
+   * @param ownsSlot Limits the branch to some slots, as for one side of a partition
+   */
+  grow(
+    name: string,
+    prefix: Branch,
+    fromMs: number,
+    copies = (_sentMs: number) => 1,
+    ownsSlot = (_slot: number) => true,
+  ) {
+    const { slotMs, firstHeight, emptyHeights, hasEmptyBlocks, startsWithLoad } = this.#shape;
+    const blocks = [...prefix];
+    let includedMs = fromMs === beginMs ? beginMs : (prefix.at(-1)?.atMs ?? beginMs);
+    const firstSlot = startsWithLoad ? Math.ceil((loadFromMs - beginMs) / slotMs) : 0;
+    for (
+      let slot = Math.max(firstSlot, Math.floor((fromMs - beginMs) / slotMs) + 1);
+      beginMs + slot * slotMs < horizonMs;
+      slot += 1
+    ) {
+      const atMs = beginMs + slot * slotMs;
+      const sent = this.#sentMs.filter((sentMs) => sentMs >= includedMs && sentMs < atMs);
+      const isIdle = !hasEmptyBlocks && sent.length === 0 && atMs > 0;
+      if (isIdle || this.#emptySlots[slot] || !ownsSlot(slot)) continue;
+      const last = blocks.at(-1);
+      const height = emptyHeights ? firstHeight + slot - firstSlot : (last?.height ?? firstHeight - 1) + 1;
+      const transactions = sent.flatMap((sentMs) => Array<string>(copies(sentMs)).fill(`tx-${sentMs}`));
+      blocks.push({ height, atMs, hash: `${name}-${height}`, parent: last?.hash ?? "genesis", transactions });
+      includedMs = atMs;
+    }
+    return blocks;
+  }
+}
+
+/** Returns the number of a branch's blocks that existed at a time. */
+function countAt(branch: Branch, atMs: number): number {
+  let low = 0;
+  let high = branch.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((branch[middle]?.atMs ?? 0) <= atMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Returns the number of final blocks in a view. */
+function finalCount({ depth, epochMs }: Shape, { branch, atMs, finalAtMs = atMs }: View): number {
+  if (epochMs > 0) return countAt(branch, Math.floor(Math.min(atMs, finalAtMs) / epochMs) * epochMs);
+  return Math.max(0, countAt(branch, atMs) - depth);
+}
+
+/** A chain with a defect, as a function of the member and the time. */
+interface Simulation {
+  view(member: number, ms: number): View | undefined;
+  isAcknowledged(sentMs: number): boolean;
+}
+
+/** Returns the time by which a branch's block is final and has been readable for several polls. */
+function visibleAtMs(shape: Shape, branch: Branch, index: number): number {
+  let ms = branch[index + Number(shape.indexLag === "block")]?.atMs ?? horizonMs;
+  while (ms < horizonMs && finalCount(shape, { branch, atMs: ms }) <= index) ms += 25;
+  return ms + 1_200;
+}
+
+/** Splits a chain in two. A fork among blocks that never become final is no defect, so the split comes earlier if the load ends too soon. */
+function forkAt(
+  shape: Shape,
+  branches: Branches,
+  main: Branch,
+  atMs: number,
+  sharesSlots: boolean,
+): { side: Branch; rest: Branch; visibleMs: number } {
+  const prefix = main.slice(0, countAt(main, atMs));
+  const isLate = (slot: number) => beginMs + slot * shape.slotMs > atMs + 4_000;
+  const side = branches.grow("side", prefix, atMs, undefined, (slot) => sharesSlots || slot % 2 === 0);
+  const rest = branches.grow("rest", prefix, atMs, undefined, (slot) => sharesSlots || slot % 2 === 1 || isLate(slot));
+  const visibleMs = visibleAtMs(shape, side, prefix.length);
+  const isTooLate = visibleMs >= horizonMs && atMs > 0;
+  return isTooLate ? forkAt(shape, branches, main, atMs - 1_000, sharesSlots) : { side, rest, visibleMs };
+}
+
+function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simulation {
+  const { between, oneOf } = randomOf(seed + 13);
+  const branches = new Branches(shape, seed);
+  const atMs = between(3_500, 9_000);
+  const victim = between(0, shape.members - 1);
+  const sentMs = loadFromMs + 250 * Math.floor((atMs - loadFromMs) / 250);
+  const copies = defect === "dropped transaction" ? 0 : defect === "duplicated transaction" ? 2 : 1;
+  const main = branches.grow("main", [], beginMs, (one) => (one === sentMs ? copies : 1));
+  const delaysMs = Array.from({ length: shape.members }, (_, member) =>
+    member === victim ? 0 : oneOf(0, 0, 100, 300),
+  );
+  const viewOf = (branch: Branch, member: number, ms: number): View => ({ branch, atMs: ms - (delaysMs[member] ?? 0) });
+  const sound = (member: number, ms: number): View => viewOf(main, member, ms);
+  const always = () => true;
+  const prefix = main.slice(0, countAt(main, atMs));
+
+  if (defect === "fork" || defect === "healed fork") {
+    // With empty heights, each side can have blocks only in its own slots, so that no height has two blocks.
+    const sharesSlots = shape.emptyHeights === undefined || oneOf(true, false);
+    const { side, rest, visibleMs } = forkAt(shape, branches, main, atMs, sharesSlots);
+    const healsMs = defect === "fork" ? horizonMs : visibleMs + between(0, 1_000);
+    return {
+      view: (member, ms) => viewOf(member === victim && ms < healsMs ? side : rest, member, ms),
+      isAcknowledged: always,
+    };
+  }
+  if (defect === "shallow rewind" || defect === "deep rewind") {
+    // The crash comes when the first block that it loses has been final for a moment.
+    const kept = defect === "deep rewind" ? countAt(main, between(0, 2_000)) : Math.max(0, prefix.length - 2);
+    const crashMs = Math.max(defect === "deep rewind" ? atMs : 0, visibleAtMs(shape, main, kept));
+    const upMs = crashMs + oneOf(0, 700);
+    const after = oneOf(true, false) ? main.slice(0, kept) : branches.grow("new", main.slice(0, kept), upMs);
+    return {
+      view: (member, ms) => (ms < crashMs ? sound(member, ms) : ms < upMs ? undefined : { branch: after, atMs: ms }),
+      isAcknowledged: always,
+    };
+  }
+  if (defect === "halt") {
+    const haltMs = Math.max(atMs, 5_000);
+    const stopsFinality = shape.epochMs > 0 && shape.hasEmptyBlocks && oneOf(true, false);
+    const waitsForBlock = oneOf(true, false);
+    const halted = main.slice(0, countAt(main, haltMs));
+    return {
+      view: (member, ms) => (stopsFinality ? { ...sound(member, ms), finalAtMs: haltMs } : viewOf(halted, member, ms)),
+      isAcknowledged: (one) => !waitsForBlock || one < (halted.at(-1)?.atMs ?? 0),
+    };
+  }
+  if (defect === "stuck member") {
+    const isSilent = oneOf(true, false);
+    const stuck = (ms: number) => (ms < atMs ? sound(victim, ms) : isSilent ? undefined : { branch: prefix, atMs });
+    return { view: (member, ms) => (member === victim ? stuck(ms) : sound(member, ms)), isAcknowledged: always };
+  }
+  // With finality by depth, a sound member can follow a side branch for as many blocks as the depth allows.
+  const side = branches.grow("side", prefix, atMs, (one) => (one === sentMs ? copies : 1));
+  const returnsMs = side[prefix.length + shape.depth]?.atMs ?? 0;
+  return {
+    view: (member, ms) => (member === victim && ms < returnsMs ? viewOf(side, member, ms) : sound(member, ms)),
+    isAcknowledged: always,
+  };
+}
+
+/** Makes a request fail in some way. `height` is absent in a request for the head or the final height. */
+export type Disturbance = (member: number, ms: number, height?: number) => "silent" | "refused" | "absent" | undefined;
+
+function readerOf(
+  shape: Shape,
+  { view }: Simulation,
+  clock: VirtualClock,
+  disturb: Disturbance | undefined,
+): BlockReader {
+  const look = (member: number, height?: number): View => {
+    const ms = clock.nowUs() / 1000;
+    const disturbance = disturb?.(member, ms, height);
+    const seen = view(member, ms);
+    if (seen === undefined || disturbance === "silent") throw new Error("connection refused");
+    if (disturbance === "refused") throw new UnreadableAnswer("status 429");
+    if (disturbance === "absent") throw new NoBlock("status 404");
+    return seen;
+  };
+  const heightOf = (branch: Branch, count: number) => branch[count - 1]?.height ?? 0;
+  return {
+    head: async ({ ordinal }) => {
+      const { branch, atMs } = look(ordinal);
+      return heightOf(branch, countAt(branch, atMs));
+    },
+    ...(shape.epochMs > 0 && {
+      final: async ({ ordinal }) => {
+        const seen = look(ordinal);
+        return heightOf(seen.branch, finalCount(shape, seen));
+      },
+    }),
+    block: async ({ ordinal }, height) => {
+      if (shape.slotMs < 100) await sleepUntil(clock, clock.nowUs() + 30_000);
+      const { branch, atMs } = look(ordinal, height);
+      const { indexLag, emptyHeights } = shape;
+      const indexed = indexLag === "block" ? countAt(branch, atMs) - 1 : countAt(branch, atMs - indexLag);
+      let place = indexed - 1;
+      while (place >= 0 && (branch[place]?.height ?? 0) > height) place -= 1;
+      const block = branch[place];
+      const isPruned = shape.prunes && ordinal > 0 && place < indexed - shape.depth - keptMs / shape.slotMs;
+      const isRepeated = emptyHeights === "previous" && place < indexed - 1;
+      if (block === undefined || isPruned || (block.height !== height && !isRepeated))
+        throw emptyHeights === "error" ? new UnreadableAnswer("error -32007") : new NoBlock("status 404");
+      return { hash: block.hash, transactions: block.transactions, ...(shape.hasParents && { parent: block.parent }) };
+    },
+  };
+}
+
+/** Runs the real recorder against a chain of some shape, with a defect at a random time or without one. */
+export async function observeShape(shape: Shape, defect: Defect | undefined, seed: number, disturb?: Disturbance) {
+  const clock = new VirtualClock();
+  const simulation = simulate(shape, defect, seed);
+  const spec = specOf(shape.members, shape.depth);
+  const send = (sentMs: number) => ({ transaction: `tx-${sentMs}`, ok: simulation.isAcknowledged(sentMs) });
+  const recordings = await recordLoad(spec, clock, readerOf(shape, simulation, clock, disturb), shape.workers, send);
+  return { spec, observations: await readRecordings(spec, recordings) };
+}
+
+export const withLossObjective = { faults: [], objectives: [{ metric: "lost_transactions", max: 0 }] };
+
+export async function judgeShape(...args: Parameters<typeof observeShape>) {
+  const { spec, observations } = await observeShape(...args);
+  return judgeObserved(spec, observations, withLossObjective);
+}

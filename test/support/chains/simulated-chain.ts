@@ -1,0 +1,289 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { outcomeOf } from "../../../analysis/checkers/properties.ts";
+import { verdictOf } from "../../../analysis/summary.ts";
+import { chain as chainChecker } from "../../../checkers/chain/checker.ts";
+import { judge } from "../../../checkers/chain/judge.ts";
+import { type Observed, readObserved } from "../../../checkers/chain/read.ts";
+import { record } from "../../../checkers/chain/record.ts";
+import type { BuiltInRecording, WorkerFiles } from "../../../checkers/checker.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { validatorFields } from "../../../schema/network/validators.ts";
+import type { Objective } from "../../../schema/objectives/objectives.ts";
+import type { FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
+import { sleepUntil } from "../../../workloads/core/clock.ts";
+import { type BlockReader, NoBlock, UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { VirtualClock } from "../../unit/workloads/support/virtual-clock.ts";
+import { uniformRandom } from "../random.ts";
+
+export const loadFromMs = 1_000;
+export const loadToMs = 13_000;
+export const settleMs = 30_000;
+
+/** One member at one instant. From `from` on, its blocks are those of `branch`. */
+export interface View {
+  readonly head: number;
+  readonly branch?: { readonly name: string; readonly from: number };
+  /** The number of recent blocks that it keeps. */
+  readonly keeps?: number;
+  /** It returns blocks without their transactions. */
+  readonly hasOnlyHeaders?: boolean;
+  /** A position of a log that has no entry, or another entry. */
+  readonly lacks?: number;
+  readonly changes?: number;
+}
+
+/** A chain whose state is a function of time. Tests replace parts of it to plant a defect. */
+export interface SimulatedChain {
+  members: number;
+  /** The members that the last members duplicate. */
+  twins?: readonly number[];
+  workers: number;
+  blockMs: number;
+  depth: number;
+  /** The members answer a request for the final height, which trails the head by `depth`. */
+  reportsFinal: boolean;
+  finalAtMost?: number;
+  isLog?: true;
+  heightAt(ms: number): number;
+  /** Returns undefined while the member does not answer. */
+  view(member: number, ms: number): View | undefined;
+  hashOf(height: number, branch: string): string;
+  parentOf?(height: number, member: number): string;
+  idOf?(sentMs: number): string;
+  /** Returns the heights of the blocks that contain a transaction. */
+  placesOf(id: string, sentMs: number): number[];
+  /** Lets the branches have different transactions than `placesOf` has planned. */
+  contentsOf?(height: number, branch: string, planned: (height: number) => string[]): string[];
+  /** Returns the time that a member needs for an answer. */
+  latencyMs(member: number): number;
+  /** The share of requests for blocks that fail for no reason. */
+  errors: number;
+  faults: Partial<FaultEvidence>[];
+  objectives: Partial<Objective>[];
+  recover?: number;
+  waive?: string[];
+  /** The operations that count as transactions. @default the one operation of the load */
+  operations?: string[];
+  isAcknowledged?(sentMs: number): boolean;
+}
+
+export function randomOf(seed: number) {
+  const random = uniformRandom(seed * 7_919 + 1);
+  for (let skipped = 0; skipped < 5; skipped += 1) random();
+  const between = (least: number, most: number): number => least + Math.floor(random() * (most - least + 1));
+  const oneOf = <Value>(...values: Value[]): Value => values[between(0, values.length - 1)] as Value;
+  return { random, between, oneOf };
+}
+
+/** A chain without any trouble: all members have every block at once. */
+export function plainChain(changes: Partial<SimulatedChain> = {}, start = 5): SimulatedChain {
+  const chain: SimulatedChain = {
+    members: 4,
+    workers: 1,
+    blockMs: 1_000,
+    depth: 0,
+    reportsFinal: false,
+    errors: 0,
+    faults: [],
+    objectives: [],
+    heightAt: (ms) => start + Math.floor(Math.max(0, ms) / chain.blockMs),
+    view: (_, ms) => ({ head: chain.heightAt(ms) }),
+    hashOf: (height, branch) => `${branch}-${height}`,
+    placesOf: (_, sentMs) => [chain.heightAt(sentMs) + 1],
+    latencyMs: () => 0,
+    ...changes,
+  };
+  return chain;
+}
+
+/** A correct chain with slow members, shallow reorgs, pruning, restarts, wipes, late starts and failing requests. */
+export function healthyChain(seed: number): SimulatedChain {
+  const { random, between, oneOf } = randomOf(seed);
+  const depth = oneOf(0, 0, 2, 6);
+  const chain = plainChain(
+    {
+      members: between(2, 6),
+      workers: oneOf(1, 1, 1, 3),
+      blockMs: oneOf(100, 300, 700, 1_000),
+      depth,
+      reportsFinal: depth > 0 && random() < 0.5,
+      errors: oneOf(0, 0.03),
+    },
+    oneOf(0, 9, 5_000),
+  );
+  const traits = Array.from({ length: chain.members }, (_, member) => {
+    const downMs = member > 0 && random() < 0.5 ? oneOf(-1, between(1_000, 7_000)) : Number.POSITIVE_INFINITY;
+    return {
+      delayMs: oneOf(0, 100, member === 0 ? 0 : 3_000),
+      latencyMs: oneOf(0, 0, 20, member === 0 ? 0 : 90),
+      downMs,
+      upMs: downMs + between(300, 5_000),
+      isWiped: downMs < 0 || random() < 0.5,
+      reorgEvery: depth + between(2, 6),
+      reorgDepth: between(0, depth),
+      ...(member > 1 && random() < 0.4 && { keeps: depth + Math.ceil(2_000 / chain.blockMs) }),
+    };
+  });
+  chain.latencyMs = (member) => random() * (traits[member]?.latencyMs ?? 0);
+  chain.placesOf = (_, sentMs) => [chain.heightAt(sentMs) + between(1, 3)];
+  chain.view = (member, ms) => {
+    const { delayMs, downMs, upMs, isWiped, reorgEvery, reorgDepth, keeps } = traits[member] as (typeof traits)[0];
+    if (ms >= downMs && ms < upMs) return undefined;
+    const current = chain.heightAt(ms - delayMs);
+    const restartedAt = isWiped || ms < upMs ? 0 : Math.max(0, chain.heightAt(downMs - delayMs) - 2);
+    const synced = ms < upMs ? 1 : Math.min(1, (ms - upMs) / 2_000);
+    const head = Math.floor(restartedAt + synced * (current - restartedAt));
+    const from = head - (head % reorgEvery);
+    const isOnSide = synced === 1 && head - from < reorgDepth;
+    return { head, ...(keeps && { keeps }), ...(isOnSide && { branch: { name: `side${member}.${from}`, from } }) };
+  };
+  return chain;
+}
+
+/** Watches a simulated chain under load with the real recorder, writes and reads its files, and judges them. */
+export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
+  const clock = new VirtualClock();
+  const { random } = randomOf(seed + 1_000);
+  const contents = new Map<number, string[]>();
+  const look = async (member: number): Promise<View> => {
+    const latencyMs = chain.latencyMs(member);
+    if (latencyMs > 0) await sleepUntil(clock, clock.nowUs() + latencyMs * 1000);
+    const view = chain.view(member, clock.nowUs() / 1000);
+    if (view === undefined) throw new Error("connection refused");
+    return view;
+  };
+  const reader: BlockReader = {
+    head: async ({ ordinal }) => (await look(ordinal)).head,
+    ...(chain.reportsFinal && {
+      final: async ({ ordinal }) => {
+        const final = (await look(ordinal)).head - chain.depth;
+        if (final < 0) throw new UnreadableAnswer("finalized block not found");
+        return Math.min(final, chain.finalAtMost ?? final);
+      },
+    }),
+    block: async ({ ordinal }, height) => {
+      const { head, branch, hasOnlyHeaders, lacks, changes, keeps = Number.POSITIVE_INFINITY } = await look(ordinal);
+      if (chain.isLog && (height > head || height === lacks)) throw new NoBlock("there is no entry");
+      if (height === changes) return { hash: `changed-${height}`, transactions: [] };
+      if (height > head || height <= head - keeps || random() < chain.errors)
+        throw new UnreadableAnswer("no such block");
+      const name = branch !== undefined && height >= branch.from ? branch.name : "main";
+      const planned = (one: number) => contents.get(one) ?? [];
+      const transactions = chain.contentsOf?.(height, name, planned) ?? planned(height);
+      const parent = chain.parentOf?.(height, ordinal);
+      return {
+        hash: chain.hashOf(height, name),
+        ...(parent && { parent }),
+        transactions: hasOnlyHeaders ? [] : transactions,
+      };
+    },
+  };
+  const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);
+  if (chain.isLog) spec.chain.isLog = true;
+  const send = (sentMs: number) => {
+    const transaction = chain.idOf?.(sentMs) ?? `tx-${sentMs}`;
+    for (const height of chain.placesOf(transaction, sentMs))
+      contents.set(height, [...(contents.get(height) ?? []), transaction]);
+    return { transaction, ok: chain.isAcknowledged?.(sentMs) ?? true };
+  };
+  if (chain.operations) spec.chain.operations = chain.operations;
+  return await judgeRecordings(spec, await recordLoad(spec, clock, reader, chain.workers, send), chain);
+}
+
+/** Returns the times at which a worker sends a transaction. */
+export const sendTimes = (worker: number): number[] =>
+  Array.from({ length: (loadToMs - loadFromMs) / 250 }, (_, index) => loadFromMs + worker + 250 * index);
+
+/** Runs the real recorder of each worker on a virtual clock. */
+export async function recordLoad(
+  spec: ReturnType<typeof specOf>,
+  clock: VirtualClock,
+  reader: BlockReader,
+  workers: number,
+  send: (sentMs: number) => { readonly transaction: string; readonly ok: boolean },
+): Promise<BuiltInRecording[]> {
+  const { signal } = new AbortController();
+  const work = Array.from({ length: workers }, async (_, index) => {
+    const recorder = record({ spec, index, clock, stop: signal, over: signal }, spec.chain, reader);
+    for (const sentMs of sendTimes(index)) {
+      await sleepUntil(clock, sentMs * 1000);
+      const { transaction, ok } = send(sentMs);
+      const times = { intendedUs: sentMs * 1000, sentUs: sentMs * 1000, completedUs: sentMs * 1000 };
+      const sent = { endpoint: 0, attempts: 1, transaction };
+      const outcome = ok ? { ok, ...sent } : { ok, code: "timeout", ...sent };
+      recorder.completed?.({ operation: "send", ...times, outcome }, true);
+    }
+    await sleepUntil(clock, loadToMs * 1000);
+    await recorder.afterLoad?.();
+    return await recorder.finish();
+  });
+  await clock.runUntil(Promise.all(work));
+  return await Promise.all(work);
+}
+
+export const specOf = (members: number, depth: number, twins: readonly number[] = []) =>
+  ({
+    timeoutMs: 5_000,
+    phases: { warmupMs: 0, measureMs: loadToMs - loadFromMs, cooldownMs: 0 },
+    endpoints: Array.from({ length: members }, (_, ordinal) => ({
+      ordinal,
+      pod: `member-${ordinal}`,
+      ...validatorFields(ordinal, { weights: Array(members - twins.length).fill(1), twins }),
+    })),
+    chain: { depth, settleMs, operations: ["send"] },
+  }) as RunSpec & { readonly chain: NonNullable<RunSpec["chain"]> };
+
+/** Writes the files of each worker, and reads them as the analysis does. */
+export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording[]): Promise<Observed[]> {
+  const folder = await mkdtemp(join(tmpdir(), "orrery-chain-"));
+  try {
+    const observations = [];
+    for (const [worker, { files = {}, observations: own }] of recordings.entries()) {
+      for (const [name, write] of Object.entries(files)) await write(join(folder, name));
+      const result = {
+        worker,
+        observations: { chain: JSON.parse(JSON.stringify(own)) },
+      } as unknown as WorkerFiles["result"];
+      observations.push(await readObserved({ spec, result, read: (name, read) => read(join(folder, name)) }));
+    }
+    return observations.filter((one) => one !== null);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+type Conditions = Pick<SimulatedChain, "faults" | "objectives" | "recover" | "waive">;
+
+/** Judges observations, and adds the state of each property as the verdict has it. */
+export function judgeObserved(spec: ReturnType<typeof specOf>, observations: Observed[], conditions: Conditions) {
+  const { recover, waive } = conditions;
+  const objectives = conditions.objectives as Objective[];
+  const experiment = { network: { system: "custom" }, objectives, recover, waive } as Experiment;
+  const faults = conditions.faults.map((fault) => ({ members: [], ...fault })) as FaultEvidence[];
+  const run = {
+    spec,
+    experiment,
+    faults,
+    objectives,
+    observations,
+    measureFromMs: loadFromMs,
+    startAtMs: 0,
+    workers: [],
+  };
+  const judgement = judge(run, spec.chain);
+  const { properties } = outcomeOf(chainChecker, judgement, experiment);
+  return {
+    ...judgement,
+    verdict: verdictOf([], [], properties),
+    states: Object.fromEntries(properties.map(({ name, state }) => [name, state])),
+    texts: Object.fromEntries(properties.map(({ name, text }) => [name, text])),
+  };
+}
+
+export const judgeRecordings = async (
+  spec: ReturnType<typeof specOf>,
+  recordings: BuiltInRecording[],
+  conditions: Conditions,
+) => judgeObserved(spec, await readRecordings(spec, recordings), conditions);

@@ -1,0 +1,188 @@
+import { mkdir, readFile, truncate, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
+import { stringify } from "yaml";
+import {
+  type ConductorResult,
+  type Environment,
+  eventColumns,
+  type WorkerResult,
+} from "../../../schema/results/run-files.ts";
+import { type RunSpec, runSpecVersion } from "../../../schema/run/spec.ts";
+import { conductorOf } from "./conductor-results.ts";
+import { endpointsOf, planLinkAgents, planLinkFaults, type SimulatedLinks } from "./link-results.ts";
+import { defaultLoad, type LoadOptions, type SimulatedOperation, simulate } from "./operation-results.ts";
+import { writeRows } from "./parquet.ts";
+import { type SimulatedReplication, writeReplication } from "./replication-results.ts";
+import { workerOf, writeEvents } from "./worker-results.ts";
+
+/** Maker of run folders for tests: simulated operations on a virtual clock, written with the libraries drivers use. */
+
+/** Anything a test wants otherwise; every field has a default that makes a good run. */
+export interface RunOptions extends LoadOptions {
+  readonly run?: string;
+  readonly experiment?: string;
+  readonly cooldownMs?: number;
+  /** When the leader was killed, after the start of the measure phase; null for a run without faults. */
+  readonly killAtMs?: number | readonly number[] | null;
+  readonly objectives?: readonly Readonly<Record<string, string | number>>[];
+  /** Spread of acknowledged writes; without it replication is not observed. */
+  readonly replication?: SimulatedReplication;
+  /** Changes to links between members; without them links are left alone. */
+  readonly links?: SimulatedLinks;
+  /** Changes to what is written, to make runs that are damaged, dishonest or unlucky. */
+  readonly editSpec?: (spec: RunSpec) => unknown;
+  readonly editExperiment?: (written: WrittenKv) => unknown;
+  readonly editWorker?: (worker: WorkerResult) => unknown;
+  readonly editConductor?: (conductor: ConductorResult) => unknown;
+  readonly editEvents?: (operations: SimulatedOperation[], worker: number) => SimulatedOperation[];
+}
+
+const defaults: Required<Pick<RunOptions, "run" | "experiment" | "cooldownMs" | "killAtMs" | "objectives">> = {
+  run: "20260115-120000-ab12",
+  experiment: "kv",
+  cooldownMs: 2_000,
+  killAtMs: 15_000,
+  objectives: [
+    { metric: "success_ratio", min: 0.99 },
+    { metric: "lost_writes", max: 0 },
+    { metric: "get.latency.p99", max: "5s" },
+  ],
+};
+
+/** The options of a run, with a value for each that has a default. */
+export type Settings = RunOptions & typeof defaults & typeof defaultLoad;
+
+/** Writes a whole run folder and returns its operations, the raw truth behind every number in it. */
+export async function makeRunFolder(folder: string, options: RunOptions = {}): Promise<SimulatedOperation[]> {
+  const settings: Settings = { ...defaultLoad, ...defaults, ...options };
+  const operations = simulate(options);
+  const spec = specOf(settings);
+  const written = experimentOf(settings);
+  const conductor = conductorOf(settings, spec);
+  await writeJson(join(folder, "spec.json"), options.editSpec?.(spec) ?? spec);
+  await writeFile(join(folder, "experiment.yaml"), stringify(options.editExperiment?.(written) ?? written));
+  await writeJson(join(folder, "conductor.json"), options.editConductor?.(conductor) ?? conductor);
+  await writeJson(join(folder, "environment.json"), environment);
+  for (let index = 0; index < settings.workers; index += 1) {
+    const own = operations.filter((operation) => operation.worker === index);
+    const worker = workerOf(settings, index, own);
+    await writeJson(join(folder, `workers/${index}/worker.json`), options.editWorker?.(worker) ?? worker);
+    writeEvents(join(folder, `workers/${index}/events.parquet`), options.editEvents?.(own, index) ?? own);
+    if (settings.replication !== undefined) {
+      const file = join(folder, `workers/${index}/replication.parquet`);
+      writeReplication(file, settings.replication, own, settings.members);
+    }
+  }
+  return operations;
+}
+
+async function writeJson(file: string, value: unknown): Promise<void> {
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, JSON.stringify(value));
+}
+
+/** Cuts a file of a run folder to a share of its length. */
+export async function cutFile(folder: string, file: string, share = 0.6): Promise<void> {
+  const path = join(folder, file);
+  await truncate(path, Math.floor((await readFile(path)).length * share));
+}
+
+/** Makes the event log of a worker what it was before it told keys. */
+export async function withoutAccesses(folder: string, worker = 0): Promise<void> {
+  const filename = join(folder, `workers/${worker}/events.parquet`);
+  const rows = await parquetReadObjects({ file: await asyncBufferFromFile(filename) });
+  const older = eventColumns.filter(({ nullable }) => !nullable);
+  writeRows(filename, older, rows);
+}
+
+/** Rewrites a JSON document of a run folder. */
+export async function editJson(
+  folder: string,
+  file: string,
+  edit: (document: Record<string, unknown>) => unknown,
+): Promise<void> {
+  const path = join(folder, file);
+  await writeFile(path, JSON.stringify(edit(JSON.parse(await readFile(path, "utf8")))));
+}
+
+function specOf(settings: Settings): RunSpec {
+  const endpoints = endpointsOf(settings.members);
+  const { links, replication } = settings;
+  const kills = [settings.killAtMs ?? []].flat();
+  return {
+    schema: runSpecVersion,
+    run: settings.run,
+    experiment: settings.experiment,
+    system: "kv",
+    seed: settings.seed,
+    workers: settings.workers,
+    operations: { ...settings.operations },
+    arrival: { kind: "open", ratePerSecond: settings.ratePerSecond, process: "uniform" },
+    phases: { warmupMs: settings.warmupMs, measureMs: settings.measureMs, cooldownMs: settings.cooldownMs },
+    timeoutMs: settings.timeoutMs,
+    parameters: { keys: 500, valueSize: 128, distribution: "uniform" },
+    endpoints,
+    pods: { namespace: "kv-local", selector: { "app.kubernetes.io/name": "kv" } },
+    faults: [
+      ...kills.map((atMs, index) => ({ index, kind: "kill" as const, atMs, target: { role: "leader", count: 1 } })),
+      ...(links === undefined ? [] : planLinkFaults(links, kills.length)),
+    ],
+    ...(links && planLinkAgents(links, endpoints)),
+    ...(replication && { replication: { deadlineMs: replication.deadlineMs } }),
+    conductorUrl: "http://conductor.kv-local.svc.cluster.local:8070",
+  };
+}
+
+type WrittenKv = ReturnType<typeof experimentOf>;
+
+function experimentOf(settings: Settings) {
+  const { killAtMs, links, replication } = settings;
+  return {
+    schema: "orrery/v1",
+    name: settings.experiment,
+    seed: settings.seed,
+    network: {
+      system: "kv",
+      replicas: 3,
+      ...(links?.profile && { links: { profile: links.profile } }),
+    },
+    workload: {
+      operations: settings.operations,
+      arrival: { rate: `${settings.ratePerSecond}/s` },
+      phases: {
+        warmup: `${settings.warmupMs}ms`,
+        measure: `${settings.measureMs}ms`,
+        cooldown: `${settings.cooldownMs}ms`,
+      },
+      workers: settings.workers,
+      timeout: `${settings.timeoutMs}ms`,
+    },
+    faults: [
+      ...[killAtMs ?? []].flat().map((atMs) => ({ at: `${atMs}ms`, kind: "kill", target: { role: "leader" } })),
+      ...(links?.faults ?? []),
+    ],
+    objectives: settings.objectives,
+    ...(replication && { observe: { replication: { deadline: `${replication.deadlineMs}ms` } } }),
+  };
+}
+
+const environment: Environment = {
+  target: "local",
+  context: "orrery-local",
+  kubernetes: "v1.34.2",
+  nodes: [
+    {
+      name: "local",
+      cpu: "2",
+      memory: "24Gi",
+      kernel: "6.1.0",
+      os: "Debian GNU/Linux 12",
+      runtime: "containerd://2.1.4",
+    },
+  ],
+  images: [{ name: "kv", image: "orrery/kv:3f2a9c", digest: "sha256:3f2a9c" }],
+  versions: { orrery: "0.1.0", node: "24.21.0" },
+  kubernetesPlugin: "official",
+  networkPolicyEnforced: false,
+};

@@ -1,0 +1,66 @@
+import type { Made } from "../../../analysis/fault-search/history.ts";
+import type { Schedule, TimedFault } from "../../../analysis/fault-search/schedule.ts";
+import type { Seen } from "../../../schema/study/fault-search.ts";
+import { uniformRandom } from "../random.ts";
+
+/** A fault of a simulated run, as it happened; ms after the measure phase began. */
+export interface Happened {
+  readonly name: string;
+  readonly kind: string;
+  readonly atMs: number;
+  readonly backMs: number;
+  readonly leaderMs: number;
+}
+
+/** Returns when the faults damage the network, null if the evidence does not show the time, or undefined without damage. */
+export type Weakness = (faults: readonly Happened[], random: () => number) => number | null | undefined;
+
+/** A network that was never deployed. Its killed members come back within some seconds, and others elect a leader within one or two. */
+export class SimulatedFaults {
+  readonly #weaknesses: Readonly<Record<string, Weakness>>;
+  readonly #random: () => number;
+  /** Numbers of the runs, from 0, in which the machine had no CPU left. */
+  readonly #isBusy: (run: number) => boolean;
+  #isDamaged = false;
+  /** The time for replacing a damaged network before the next run. */
+  redeployMs = 0;
+  runs = 0;
+
+  constructor(weaknesses: Readonly<Record<string, Weakness>>, seed: number, isBusy = (_: number) => false) {
+    this.#weaknesses = weaknesses;
+    this.#random = uniformRandom(seed);
+    this.#isBusy = isBusy;
+  }
+
+  make({ faults, repeat = { everyMs: 0, times: 1 }, measureMs }: Schedule): Made {
+    const happened = faults.flatMap((fault) =>
+      Array.from({ length: repeat.times }, (_, turn) => this.#happen(fault, turn * repeat.everyMs)),
+    );
+    const tells = !this.#isBusy(this.runs);
+    this.runs += 1;
+    const inOrder = happened.toSorted((a, b) => a.atMs - b.atMs);
+    const broken = Object.entries(this.#weaknesses).flatMap(([what, weakness]) => {
+      const atMs = tells ? weakness(inOrder, this.#random) : undefined;
+      return atMs === undefined ? [] : { what, atMs, text: `${what} at ${atMs}` };
+    });
+    const seen: Seen = {
+      tells,
+      broken,
+      faults: happened.map(({ name, kind, ...times }) => ({ kind, whom: name, ...times })),
+    };
+    const deployMs = this.#isDamaged ? this.redeployMs : 0;
+    this.#isDamaged = broken.length > 0;
+    return { run: `run-${this.runs}`, seen, tookMs: measureMs + 15_000 + deployMs };
+  }
+
+  #happen({ choice, atMs, forMs }: TimedFault, laterMs: number): Happened {
+    const actedMs = atMs + laterMs + 100 * this.#random();
+    return {
+      name: choice.name,
+      kind: choice.fault.kind,
+      atMs: actedMs,
+      backMs: actedMs + (forMs ?? 3_000 + 2_000 * this.#random()),
+      leaderMs: actedMs + 1_000 + 1_500 * this.#random(),
+    };
+  }
+}

@@ -1,0 +1,80 @@
+import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
+import { newRecord, runStudy } from "../../../cli/studies/study.ts";
+import { loadStudy } from "../../../schema/study/load.ts";
+import type { StudyRecord, StudyRun } from "../../../schema/study/record.ts";
+import { runRecord } from "../../unit/compare/support.ts";
+import { logNormal, uniformRandom } from "../random.ts";
+
+/** A network that was never deployed: it serves so many operations a second, with latencies that grow with load and members. */
+export interface SimulatedNetwork {
+  readonly capacity: number;
+  /** Spread of the capacity from run to run, as a share. */
+  readonly noise: number;
+  /** Runs that are invalid, by their number from 0. */
+  readonly invalid?: (run: number) => boolean;
+  /** Latencies are so many times as long. @default 1 */
+  readonly slower?: number;
+}
+
+/** Makes runs of a simulated network at once; counts them. */
+export class SimulatedRuns implements StudyRunner {
+  readonly made: StudyStep[] = [];
+  readonly #network: SimulatedNetwork;
+  readonly #random: () => number;
+
+  constructor(network: SimulatedNetwork, seed = 1) {
+    this.#network = network;
+    this.#random = uniformRandom(seed);
+  }
+
+  async make(step: StudyStep): Promise<StudyRun> {
+    const { capacity, noise, invalid, slower = 1 } = this.#network;
+    const { network, workload } = step.loaded.experiment;
+    const rate = "rate" in workload.arrival ? workload.arrival.rate : 0;
+    const members = "replicas" in network ? Number(network.replicas) : 3;
+    const limit = logNormal(this.#random, capacity, noise);
+    const load = Math.min(0.99, rate / limit);
+    const p50 = logNormal(this.#random, (slower * (1 + members / 5)) / (1 - load), 0.05);
+    const isInvalid = invalid?.(this.made.length) === true;
+    const met = rate <= limit;
+    this.made.push(step);
+    const max = 40;
+    const values = {
+      success_ratio: met ? 1 : 0.97,
+      "get.latency.p50": p50,
+      "get.latency.p99": met ? Math.min(max, p50 * 4) : p50 * 9 + max,
+      "get.rate": Math.min(rate, limit) * 0.9,
+      failover: logNormal(this.#random, 300 + members * 40, 0.1),
+    };
+    const objective = { metric: "get.latency.p99", kind: "duration" as const, max, value: values["get.latency.p99"] };
+    return {
+      run: step.run,
+      settings: step.settings,
+      verdict: isInvalid ? "invalid" : met ? "pass" : "fail",
+      against: isInvalid ? ["driver-saturated"] : [],
+      objectives: [met ? { ...objective, met } : { ...objective, met, reason: "too slow" }],
+      tookMs: 45_000,
+      deployed: false,
+      record: runRecord(step.run, values),
+    };
+  }
+
+  async takeUp(): Promise<StudyRun | undefined> {
+    return undefined;
+  }
+}
+
+/** Seconds pass between runs, so that each has an id of its own. */
+export function clock(fromMs = Date.UTC(2026, 0, 15, 12)): () => Date {
+  let seconds = 0;
+  return () => new Date(fromMs + 1_000 * seconds++);
+}
+
+/** A study file of examples/, carried out on a simulated network. */
+export async function simulatedStudy(file: string, network: SimulatedNetwork, seed = 1): Promise<StudyRecord> {
+  const study = await loadStudy(`examples/${file}`);
+  const now = clock(Date.UTC(2026, 0, seed));
+  const console = { info: () => undefined, warn: () => undefined };
+  const runner = new SimulatedRuns(network, seed);
+  return await runStudy(study, newRecord(study, now()), { runner, save: async () => undefined, console, now });
+}

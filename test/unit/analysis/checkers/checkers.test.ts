@@ -1,0 +1,160 @@
+import { afterAll, expect, test } from "vitest";
+import { objectivesFor } from "../../../../analysis/fault-search/base-experiment.ts";
+import { seenIn } from "../../../../analysis/fault-search/run-findings.ts";
+import { renderReport } from "../../../../analysis/report/html/run-page.ts";
+import { renderMarkdown } from "../../../../analysis/report/markdown.ts";
+import { renderSummary } from "../../../../analysis/report/terminal.ts";
+import type { Checker, Judgement } from "../../../../checkers/checker.ts";
+import { addChecker } from "../../../../checkers/index.ts";
+import type { RunOptions } from "../../../support/results/results.ts";
+import { analysed, statesOf } from "../run.ts";
+import { supply } from "../validity-cases/changes.ts";
+
+let judge: Checker["judge"];
+const definition = {
+  title: "Forks",
+  metrics: { forks: { kind: "count", text: "heights with two blocks" } },
+  violations: { fork: { description: "The chain forked.", metric: "forks", max: 0 } },
+} as const;
+afterAll(addChecker({ name: "forks", ...definition, judge: (run) => judge(run) }));
+afterAll(
+  addChecker({
+    name: "recording",
+    title: "Recording",
+    metrics: {},
+    record: () => ({ finish: () => ({}) }),
+    judge: () => healthy,
+  }),
+);
+afterAll(
+  addChecker({
+    name: "blocks",
+    title: "Blocks",
+    properties: { order: { title: "Blocks are in order" }, size: { title: "Blocks are small" } },
+    metrics: {},
+    judge: (run) => judge(run),
+  }),
+);
+
+const healthy: Judgement = { metrics: { forks: 0 }, coverage: "40 heights were compared." };
+const proof = { caption: "The two branches", heads: ["height:", "hashes"], rows: [["17", "aa and <bb>"]] };
+const forked: Judgement = {
+  ...healthy,
+  metrics: { forks: 2 },
+  violations: [{ kind: "fork", text: "two blocks at height 17", atMs: 4_100, proof }],
+};
+
+function judgedAs(result: unknown, options: RunOptions = {}, checkers = ["forks"]) {
+  judge = typeof result === "function" ? (result as Checker["judge"]) : () => result as Judgement;
+  return analysed({ editSpec: (spec) => ({ ...spec, checkers }), ...options });
+}
+
+test("a checker reads the operations of the run, and objectives can use its metrics", async () => {
+  const count: Checker["judge"] = (run) => ({
+    ...healthy,
+    metrics: { forks: [...run.operations()].filter(({ measured }) => measured).length },
+  });
+  const { summary } = await judgedAs(count, { objectives: [{ metric: "forks", min: 1_000, max: 1_000 }] });
+  expect(summary.verdict).toBe("pass");
+  expect(summary.checks).toContainEqual({ check: "forks", title: "Forks", outcome: "passed", text: healthy.coverage });
+});
+
+test("a violation fails the run without an objective, and appears in every report and in the search", async () => {
+  const analysis = await judgedAs(forked);
+  const { summary, whole } = analysis;
+  expect(summary.verdict).toBe("fail");
+  expect(summary.objectives).toContainEqual(expect.objectContaining({ metric: "forks", value: 2, implied: true }));
+  for (const text of [
+    renderSummary(summary, { color: false, width: 400 }),
+    renderMarkdown(summary),
+    renderReport(analysis),
+  ]) {
+    expect(text).toContain("run failed because the chain forked.");
+    expect(text).toMatch(/17.*aa and (<|&lt;)bb/);
+  }
+  expect(renderReport(analysis)).not.toContain("<bb>");
+  expect(seenIn(analysis).broken).toEqual([{ what: "fork", atMs: 4_100, text: "two blocks at height 17" }]);
+  if (whole === null) throw new Error("the results are damaged");
+  expect(objectivesFor("fork", whole.experiment)).toBe("- {metric: forks, max: 0}\n");
+});
+
+test("a violation fails a run that a busy machine would make invalid", async () => {
+  const busy = { objectives: [{ metric: "put.rate", min: "5000/s" }], editWorker: supply({ nodeBusy: 1 }) };
+  expect((await judgedAs(healthy, busy)).summary.verdict).toBe("invalid");
+  expect((await judgedAs(forked, busy)).summary.verdict).toBe("fail");
+});
+
+test.each([
+  ["allows the violations that it counts", forked, 2, "pass"],
+  ["does not allow more", forked, 1, "fail"],
+  ["does not hide a violation that the metric misses", { ...forked, metrics: { forks: 0 } }, 0, "fail"],
+])("an objective %s", async (_, result, max, verdict) => {
+  expect((await judgedAs(result, { objectives: [{ metric: "forks", max }] })).summary.verdict).toBe(verdict);
+});
+
+test.each([
+  [
+    "cannot judge",
+    { ...healthy, unknown: [{ text: "no height was readable.", fix: "Check the route." }] },
+    /No height was readable/,
+  ],
+  ["throws", () => Promise.reject(new Error("out of cheese")), /forks could not judge the run: out of cheese/],
+  ["returns nothing", undefined, /invalid result/],
+  ["misspells a field", { ...healthy, violation: forked.violations }, /invalid result.*"violation"/],
+  ["returns NaN", { ...healthy, metrics: { forks: Number.NaN } }, /invalid result/],
+  ["overwrites another metric", { ...healthy, metrics: { lost_writes: 0 } }, /metric lost_writes/],
+  ["returns an undeclared kind", { ...forked, violations: [{ kind: "reorg", text: "deep" }] }, /kind reorg/],
+])("a checker that %s makes the run invalid", async (_, result, text) => {
+  const { summary } = await judgedAs(result);
+  expect(summary).toMatchObject({
+    verdict: "invalid",
+    reasons: [{ check: "forks", text: expect.stringMatching(text) }],
+  });
+});
+
+test.each([
+  ["is no longer registered", "gone", /does not list it/],
+  ["has no observations", "recording", /worker 0 delivered no observations/],
+])("a run is invalid if one of its checkers %s", async (_, name, text) => {
+  const { summary } = await judgedAs(healthy, {}, [name]);
+  expect(summary).toMatchObject({ verdict: "invalid", reasons: [{ text: expect.stringMatching(text) }] });
+});
+
+test("a checker does not judge runs that were started without it", async () => {
+  expect((await judgedAs(forked, {}, [])).summary.verdict).toBe("pass");
+});
+
+test("a checker without `properties` has one with its own name, whose evidence is its coverage", async () => {
+  const { summary } = await judgedAs(healthy);
+  expect(summary.verdict).toBe("pass");
+  expect(summary.properties).toContainEqual({
+    name: "forks",
+    checker: "forks",
+    title: "Forks",
+    state: "held",
+    text: "40 heights were compared",
+  });
+  expect(statesOf(await judgedAs(forked))).toMatchObject({ verdict: "fail", forks: "violated" });
+});
+
+test("a waived violation passes", async () => {
+  const editExperiment = (written: object) => ({ ...written, waive: ["forks"] });
+  expect(statesOf(await judgedAs(forked, { editExperiment }))).toMatchObject({ verdict: "pass", forks: "not-checked" });
+});
+
+test.each([
+  ["evidence for both", { held: { order: "9 blocks", size: "9 blocks" } }, "pass", "held"],
+  ["evidence for one", { held: { order: "9 blocks" } }, "invalid", "unknown"],
+  ["empty evidence", { held: { order: "9 blocks", size: "" } }, "invalid", "unknown"],
+  ["a misspelled name", { held: { order: "9 blocks", sise: "9 blocks" } }, "invalid", "unknown"],
+  [
+    "a reason not to check one",
+    { held: { order: "9 blocks" }, notChecked: { size: "no limit is set" } },
+    "pass",
+    "not-checked",
+  ],
+])("a checker with two properties that returns %s", async (_, result, verdict, size) => {
+  const analysis = await judgedAs({ metrics: {}, coverage: "", ...result }, {}, ["blocks"]);
+  expect(statesOf(analysis)).toMatchObject({ verdict, size });
+  expect(analysis.summary.valid).toBe(verdict === "pass");
+});

@@ -1,0 +1,180 @@
+import { describe, expect, test } from "vitest";
+import type { WorkerResult } from "../../../../schema/results/run-files.ts";
+import type { RunOptions } from "../../../support/results/results.ts";
+import { analysed, asSystem, statesOf } from "../run.ts";
+import { changed, durability, firstWorker } from "../validity-cases/changes.ts";
+
+type ReadBack = NonNullable<WorkerResult["durability"]>;
+
+/** A run without objectives or faults, so that only properties decide its verdict. */
+const run = (options: RunOptions = {}) => analysed({ objectives: [], killAtMs: null, ...options });
+const states = async (options: RunOptions) => statesOf(await run(options));
+const withoutReadBack = (worker: WorkerResult): WorkerResult => ({ ...worker, durability: null });
+const editReadBack =
+  (edit: (found: ReadBack) => Partial<ReadBack>) =>
+  (worker: WorkerResult): WorkerResult => ({
+    ...worker,
+    durability: worker.durability && { ...worker.durability, ...edit(worker.durability) },
+  });
+const silent = (...ordinals: number[]) =>
+  editReadBack(({ members = [] }) => ({
+    members: members.map((member) => (ordinals.includes(member.ordinal) ? { ...member, keys: 0 } : member)),
+  }));
+
+test("the evidence of a sound run says how much was read, and where", async () => {
+  const { summary } = await run();
+  expect(summary.verdict).toBe("pass");
+  expect(summary.properties).toMatchObject([
+    { name: "durability", state: "held", text: expect.stringMatching(/^(\d+) of \1 acknowledged writes were read/) },
+    { name: "convergence", state: "held", text: expect.stringMatching(/^\d+ keys were compared at 3 members$/) },
+    { name: "linearizability", state: "held", text: expect.stringMatching(/^\d+ operations on \d+ keys were/) },
+  ]);
+});
+
+describe("removing observations from a violated run", () => {
+  const lacking = editReadBack(({ members = [] }) => ({
+    lost: 3,
+    missing: 4,
+    members: members.map((member) => ({ ...member, lacks: member.ordinal === 1 ? 7 : 3 })),
+  }));
+
+  test("the complete run fails with a cause for each property", async () => {
+    const analysis = await run({ editWorker: firstWorker(lacking) });
+    expect(statesOf(analysis)).toMatchObject({ verdict: "fail", durability: "violated", convergence: "violated" });
+    expect(analysis.summary.checkers?.[0]?.violations.map(({ cause }) => cause)).toEqual([
+      expect.stringMatching(/^the network lost 3 of \d+ acknowledged writes$/),
+      expect.stringMatching(/^4 of \d+ acknowledged writes are missing at members/),
+    ]);
+  });
+
+  // Each case is the result of a worker that did not observe the violating keys.
+  test.each<[string, NonNullable<RunOptions["editWorker"]>]>([
+    ["the read-back of one worker", firstWorker(withoutReadBack)],
+    ["the read-back of all workers", withoutReadBack],
+    ["all answers of one worker", firstWorker(editReadBack(() => ({ keysChecked: 0 })))],
+    [
+      "the answers for the lost keys",
+      firstWorker(editReadBack(({ keysChecked }) => ({ keysChecked: keysChecked - 7, keysUnread: 7 }))),
+    ],
+    [
+      "the writes of a time span",
+      firstWorker(
+        editReadBack(({ acknowledged }) => ({ acknowledged: acknowledged - 7, keysChecked: acknowledged - 7 })),
+      ),
+    ],
+    ["all writes", durability({ acknowledged: 0, keysChecked: 0 })],
+  ])("without %s, both properties are unknown", async (_, editWorker) => {
+    const analysis = await run({ editWorker });
+    expect(statesOf(analysis)).toMatchObject({ verdict: "invalid", durability: "unknown", convergence: "unknown" });
+    const texts = analysis.summary.reasons.map(({ text }) => text);
+    expect(texts).toEqual([...new Set(texts)]);
+  });
+
+  test.each([
+    ["the answers", silent(1)],
+    ["the entry", editReadBack(({ members = [] }) => ({ members: members.filter(({ ordinal }) => ordinal !== 1) }))],
+  ])("without %s of the member that lacks writes, convergence is unknown", async (_, editWorker) => {
+    expect(await states({ editWorker })).toMatchObject({
+      verdict: "invalid",
+      durability: "held",
+      convergence: "unknown",
+    });
+  });
+});
+
+describe("a member that returns no key", () => {
+  const notChecked = { verdict: "pass", durability: "held", convergence: "not-checked" };
+  const withLeader: RunOptions["editExperiment"] = (written) => ({
+    ...written,
+    network: {
+      system: "custom",
+      image: "example/store:1",
+      ports: { http: 80 },
+      role: { get: "/role", leader: "body == 'leader'" },
+      operations: { put: { put: "/{key}", body: "{value}", writes: true }, get: { get: "/{key}", reads: "body" } },
+    },
+  });
+
+  test("is not checked if followers decline reads, but is unknown if another follower answers", async () => {
+    expect(await states({ editExperiment: withLeader, editWorker: silent(1, 2) })).toMatchObject(notChecked);
+    expect(await states({ editExperiment: withLeader, editWorker: silent(2) })).toMatchObject({
+      convergence: "unknown",
+    });
+  });
+
+  test("is not checked if it never served the load, unless an objective judges missing writes", async () => {
+    const options = {
+      editWorker: silent(2),
+      editOperations: changed(({ endpoint }) => endpoint === 2, { endpoint: 0 }),
+    };
+    expect(await states(options)).toMatchObject(notChecked);
+    const objectives = [{ metric: "missing_writes", max: 0 }];
+    expect(await states({ ...options, objectives })).toMatchObject({ verdict: "invalid", convergence: "unknown" });
+  });
+
+  test("is not checked shortly after it was killed, and is unknown long after that", async () => {
+    const killed = (await run({ killAtMs: 4_000 })).summary.faults[0]?.members[0]?.ordinal ?? -1;
+    const options = { killAtMs: 4_000, editWorker: silent(killed) };
+    expect(await states(options)).toMatchObject(notChecked);
+    expect(await states({ ...options, cooldownMs: 30_000 })).toMatchObject({ convergence: "unknown" });
+  });
+
+  test("is not expected to answer after the experiment removed it", async () => {
+    const scaledTo = (replicas: number): RunOptions => ({
+      killAtMs: 4_000,
+      cooldownMs: 30_000,
+      editWorker: silent(2),
+      editConductor: (conductor) => ({
+        ...conductor,
+        faults: conductor.faults.map((fault) => ({ ...fault, kind: "reconfigure", replicas })),
+      }),
+    });
+    expect(await states(scaledTo(2))).toMatchObject({ convergence: "held" });
+    expect(await states(scaledTo(3))).toMatchObject({ convergence: "unknown" });
+  });
+});
+
+describe("runs that cannot show durability", () => {
+  test("a read-only workload omits both properties", async () => {
+    expect(await states({ operations: { get: 1 } })).toEqual({ verdict: "pass", linearizability: "held" });
+  });
+
+  test("a system whose writes are not read back omits both properties", async () => {
+    const options = { editExperiment: asSystem("quorum", "transfer", {}), operations: { transfer: 1 } };
+    const { summary } = await run({ ...options, editWorker: withoutReadBack });
+    expect(summary.properties?.filter(({ checker }) => checker === "durability")).toEqual([]);
+  });
+
+  test("if every write is refused, they are not checked and the success ratio fails the run", async () => {
+    const editOperations = changed(({ operation }) => operation === "put", { outcome: "no_leader" });
+    expect(await states({ editOperations })).toMatchObject({ verdict: "fail", durability: "not-checked" });
+  });
+});
+
+describe("an unknown property", () => {
+  test("does not hide a missed objective", async () => {
+    const objectives = [{ metric: "put.rate", min: "5000/s" }];
+    expect(await states({ objectives, editWorker: withoutReadBack })).toMatchObject({
+      verdict: "fail",
+      durability: "unknown",
+    });
+  });
+
+  test("makes the run invalid if the missed objectives lack the same evidence", async () => {
+    const objectives = [
+      { metric: "lost_writes", max: 0 },
+      { metric: "linearizable", min: 1 },
+    ];
+    const editOperations = changed(({ operation }) => operation === "get", { access: null });
+    expect(await states({ objectives, editOperations, editWorker: withoutReadBack })).toMatchObject({
+      verdict: "invalid",
+    });
+  });
+
+  test("can be waived", async () => {
+    const waiving = (...waive: string[]) =>
+      states({ editWorker: withoutReadBack, editExperiment: (written) => ({ ...written, waive }) });
+    expect(await waiving("durability")).toMatchObject({ verdict: "invalid", convergence: "unknown" });
+    expect(await waiving("durability", "convergence")).toMatchObject({ verdict: "pass", durability: "not-checked" });
+  });
+});

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { formatCount, formatMs } from "../../../../analysis/report/format.ts";
+import { renderAnalysis } from "../../../../analysis/report/html/analysis-page.ts";
+import { cutFile } from "../../../support/results/results.ts";
+import { analysed } from "../run.ts";
+
+test("the analysis page shows requests, and durations by percentile", async () => {
+  const { whole } = await analysed({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
+  if (whole === null) {
+    throw new Error("the run is not whole");
+  }
+  const page = renderAnalysis("kv/run-1", whole);
+  expect([...whole.totals.keys()].sort()).toEqual(["get", "put"]);
+  expect(whole.totals.get("put")?.failed).toBeGreaterThan(10);
+  for (const [operation, { succeeded, failed, latency, serviceTime }] of whole.totals) {
+    const counts = [succeeded + failed, succeeded, failed].map((count) => `>${formatCount(count)}<.*`);
+    expect(page).toMatch(new RegExp(`${operation}</th>.*${counts.join("")}`));
+    const [late, service] = [latency, serviceTime].map((times) => formatMs(times.getValueAtPercentile(75) / 1000));
+    const shown = page.replaceAll("\u00a0", " ");
+    expect(shown).toMatch(new RegExp(`p75</th>[^\n]*>${late}</td>[^\n]*>${service}<`));
+  }
+  expect(page).not.toMatch(/<script|https?:/);
+});
+
+test("the analysis page of a damaged run has no numbers", async () => {
+  const { whole } = await analysed({}, (folder) => cutFile(folder, "workers/0/worker.json"));
+  expect(whole).toBeNull();
+  const page = renderAnalysis("kv/run-1", whole);
+  expect(page).toContain("nothing is computed");
+  expect(page).not.toContain("<table");
+});

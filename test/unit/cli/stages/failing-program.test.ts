@@ -1,0 +1,148 @@
+import type { CoreV1Event, V1ContainerState, V1ContainerStateTerminated, V1Pod } from "@kubernetes/client-node";
+import { expect, test } from "vitest";
+import { failedSetupText } from "../../../../cli/stages/deploy/failed-setup.ts";
+import { failingProgramText } from "../../../../cli/stages/deploy/failing-program.ts";
+import { listeningProblem } from "../../../../cli/stages/deploy/listening.ts";
+
+const image = "registry.test/node:1";
+
+function pod(
+  restartCount: number,
+  state: V1ContainerState = { waiting: { reason: "CrashLoopBackOff" } },
+  end: Partial<V1ContainerStateTerminated> = {},
+): V1Pod {
+  const lastState = { terminated: { exitCode: 2, finishedAt: new Date(60_000), ...end } };
+  const container = { name: "member", image, imageID: "", ready: false, restartCount, state, lastState };
+  return {
+    metadata: { name: "member-0", uid: "1" },
+    spec: { containers: [{ name: "member", image }] },
+    status: { containerStatuses: [container] },
+  };
+}
+
+const textFor = (
+  log: string,
+  pods = [pod(5)],
+  wanted = image,
+  { warnings = [] as readonly CoreV1Event[], beganAtMs = 0, minutes = 0 } = {},
+) =>
+  failingProgramText(
+    {
+      log: async () => log,
+      run: async () => {
+        throw new Error("forbidden");
+      },
+    },
+    { pods, warnings, beganAtMs },
+    new Set([wanted]),
+    minutes * 60_000,
+  );
+
+test("a program that ends again and again is told with its last lines, and the setting that it lacks", async () => {
+  expect(await textFor("unknown flag: --peer\nusage: node")).toBe(
+    [
+      "member-0 does not start: its program (registry.test/node:1) exited 5 times with exit code 2.",
+      ...["  | unknown flag: --peer", "  | usage: node", "  Fix its settings. Then run the command again."],
+    ].join("\n"),
+  );
+  expect(await textFor("open /var/run/x: Read-only file system")).toContain("readOnlyRootFilesystem: false");
+  expect(await textFor("mkdir: Permission denied")).toContain("runAsUser: 0");
+  expect(await textFor("exec /app/run.sh: no such file or directory")).toContain("interpreter");
+});
+
+test("a few crashes at the start are normal, and those of an earlier deployment are over", async () => {
+  expect(await textFor("", [pod(4)])).toBeUndefined();
+  expect(await textFor("", [pod(9)], "registry.test/node:2")).toBeUndefined();
+  expect(await textFor("", [pod(9)], image, { beganAtMs: 61_000 })).toBeUndefined();
+});
+
+test("a program that does not get ready is told after some minutes, with its last lines", async () => {
+  const running = pod(0, { running: { startedAt: new Date(0) } });
+  const failure = (message: string, container = "member"): CoreV1Event => ({
+    metadata: {},
+    involvedObject: { uid: "1", fieldPath: `spec.containers{${container}}` },
+    reason: "Unhealthy",
+    message,
+    lastTimestamp: new Date(25_000), // later ones are left out by Kubernetes
+  });
+  const warnings = [failure("Readiness probe failed: dial tcp 10.0.0.7:8080: connect: connection refused")];
+  expect(await textFor("serving at :9090", [running], image, { warnings, minutes: 9 })).toMatch(
+    /runs, but has not become ready in 8 minutes.*10\.0\.0\.7:8080.*refused\.\n {2}\| serving at :9090\n.*ports/,
+  );
+  expect(await textFor("", [running], image, { warnings, minutes: 7 })).toBeUndefined();
+  expect(await textFor("", [running], image, { warnings, minutes: 9, beganAtMs: 120_000 })).toBeUndefined(); // mended now
+  const beside = [failure("Readiness probe failed: status 503", "sidecar")];
+  expect(await textFor("", [running], image, { warnings: beside, minutes: 9 })).toBeUndefined();
+});
+
+test("a start that an overloaded node gave up is not blamed on the command", async () => {
+  const message = "runc create failed: namespace path: lstat /proc/0/ns/ipc: no such file or directory";
+  const starts = (times: number) => textFor("", [pod(times, undefined, { reason: "StartError", message })]);
+  expect(await starts(1)).toBeUndefined();
+  expect(await starts(5)).toMatch(/timed out while starting\.\n {2}The node is overloaded/);
+});
+
+test("a program that its image does not have is told at the first attempt; one that needs more memory by name", async () => {
+  const message =
+    'failed to create containerd task: runc create failed: exec: "nod": executable file not found in $PATH: unknown';
+  const missing = pod(1, undefined, { reason: "StartError", exitCode: 128, message });
+  const said = await textFor("", [missing]);
+  expect(said).toMatch(
+    /cannot be started: exec: "nod": executable file not found in \$PATH\.\n {2}The image does not contain nod\./,
+  );
+  expect(
+    await textFor("", [pod(1, undefined, { reason: "StartError", message: "too many open files" })]),
+  ).toBeUndefined();
+  expect(await textFor("", [pod(5, undefined, { reason: "OOMKilled", exitCode: 137 })])).toMatch(
+    /exceeded its memory limit.*137[\s\S]*`memory`/,
+  );
+  expect(await textFor("", [pod(5, undefined, { exitCode: 137 })])).toMatch(
+    /killed 5 times by an external signal.*137[\s\S]*Check/,
+  );
+  expect(await textFor("", [pod(5, undefined, { exitCode: 0 })])).toMatch(/exit code 0[\s\S]*foreground/);
+});
+
+const socket = (address: string, port: number, state = "0A") =>
+  `   1: ${address}:${port.toString(16).toUpperCase().padStart(4, "0")} 00000000:0000 ${state} 00000000:00000000 00:00000000\n`;
+
+test.each([
+  [socket("0100007F", 8080), /8080 of 127\.0\.0\.1 only/],
+  [socket("00000000000000000000000001000000", 8080), /8080 of 127\.0\.0\.1 only/],
+  [socket("0100007F", 8080) + socket("00000000000000000000000000000000", 8080), /fix `ready`/],
+  [socket("00000000", 9090) + socket("00000000", 8080, "01"), /listens on 9090, not on 8080.*`ports`/],
+  ["", /listens on no port: make it listen on 8080/],
+])("where a program listens is told: %j", (sockets, text) => {
+  expect(listeningProblem(sockets, 8080)).toMatch(text);
+});
+
+test("a sidecar or init container that keeps crashing is reported, and an init container that completed is not", async () => {
+  const asInit = ({ metadata = {}, status }: V1Pod, settings: object = {}): V1Pod[] => [
+    {
+      metadata,
+      spec: { containers: [], initContainers: [{ name: "member", image, ...settings }] },
+      status: { initContainerStatuses: status?.containerStatuses ?? [] },
+    },
+  ];
+  expect(await textFor("panic", asInit(pod(5), { restartPolicy: "Always" }))).toContain("exited 5 times");
+  expect(await textFor("panic", asInit(pod(5)))).toContain("exited 5 times");
+  expect(
+    await textFor("", asInit(pod(5, { terminated: { exitCode: 0, finishedAt: new Date(60_000) } }))),
+  ).toBeUndefined();
+});
+
+test.each([
+  ['exec: "sh": executable file not found in $PATH', "The image does not contain the shell sh."],
+  ['exec: "/bin/bash": stat /bin/bash: no such file or directory', "The image does not contain the shell /bin/bash."],
+  ['exec: "/run.sh": stat /run.sh: no such file or directory', "The image does not contain /run.sh."],
+  ['exec: "/node": permission denied', "must be a program that the image's user can execute"],
+])("the advice for %s names the cause", async (message, advice) => {
+  expect(await textFor("", [pod(1, undefined, { reason: "StartError", message })])).toContain(advice);
+});
+
+test("a setup command that the image lacks points to setup.image", async () => {
+  const message = 'runc create failed: exec: "sh": executable file not found in $PATH: unknown';
+  const metadata = { name: "setup-x", labels: { "app.kubernetes.io/name": "setup" } };
+  const setup = { ...pod(0, undefined, { reason: "StartError", message }), metadata };
+  const access = { log: async () => "", run: async () => "" };
+  expect(await failedSetupText(access, [setup], 0)).toContain("The image does not contain sh. Set `setup.image`");
+});

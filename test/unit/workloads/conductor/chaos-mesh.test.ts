@@ -1,0 +1,81 @@
+import { describe, expect, test } from "vitest";
+import { shapeOf } from "../../../../schema/faults/link-faults.ts";
+import { ChaosMesh, networkChaos } from "../../../../workloads/conductor/network/chaos-mesh.ts";
+
+const one = [{ from: "a", to: "b" }];
+
+/** The action that Chaos Mesh is asked for, without the link's ends. */
+function action(fault: Parameters<typeof shapeOf>[0]) {
+  const [spec] = networkChaos("n", one, shapeOf(fault), 10_500);
+  expect(spec).toMatchObject({
+    mode: "all",
+    selector: { pods: { n: ["a"] } },
+    target: { mode: "all", selector: { pods: { n: ["b"] } } },
+    direction: "to",
+    duration: "11s",
+  });
+  const { mode, selector, target, direction, duration, ...rest } = spec as Record<string, unknown>;
+  return rest;
+}
+
+describe("links by Chaos Mesh", () => {
+  test("each kind of fault is one that netem knows", () => {
+    const correlation = "0";
+    expect(action({ kind: "partition" })).toEqual({ action: "partition" });
+    expect(action({ kind: "delay", delay: 50, jitter: 10 })).toEqual({
+      action: "netem",
+      delay: { latency: "50ms", jitter: "10ms", correlation },
+    });
+    expect(action({ kind: "loss", share: 0.07 })).toEqual({ action: "netem", loss: { loss: "7", correlation } });
+    expect(action({ kind: "duplicate", share: 0.001 })).toEqual({
+      action: "netem",
+      duplicate: { duplicate: "0.1", correlation },
+    });
+    expect(action({ kind: "bandwidth", rate: 64_000 })).toEqual({ action: "netem", rate: { rate: "64000bit" } });
+  });
+
+  test("a Chaos Mesh that cannot limit them is told by its version", async () => {
+    const refusal =
+      'making a NetworkChaos: the API server returned 400: strict decoding error: unknown field "spec.rate"';
+    const api = {
+      createNetworkChaos: () => Promise.reject(new Error(refusal)),
+      deleteNetworkChaos: () => Promise.resolve(),
+      networkChaos: () => Promise.resolve([]),
+    };
+    const spec = { run: "r", pods: { namespace: "n" }, faults: [] } as unknown as ConstructorParameters<
+      typeof ChaosMesh
+    >[0];
+    const limited = new ChaosMesh(spec, api).put(0, one, shapeOf({ kind: "bandwidth", rate: 64_000 }));
+    await expect(limited).rejects.toThrow(/^bandwidth limits need Chaos Mesh 2\.7 or later$/);
+  });
+
+  test("packets are held back by sending the others ahead", () => {
+    expect(action({ kind: "reorder", share: 0.05, by: 20 })).toEqual({
+      action: "netem",
+      delay: { latency: "20ms", jitter: "0ms", correlation: "0", reorder: { reorder: "95", correlation: "0", gap: 1 } },
+    });
+  });
+
+  test("senders with the same receivers share an object", () => {
+    const across = (from: string[], to: string[]) => from.flatMap((sender) => to.map((to) => ({ from: sender, to })));
+    const halves = [...across(["a", "b"], ["d", "c"]), ...across(["c", "d"], ["a", "b"])];
+    const ends = networkChaos("n", halves, shapeOf({ kind: "partition" }), 1_000).map((spec) => {
+      const { selector, target } = spec as Record<"selector", Selector> & { target: { selector: Selector } };
+      return [selector.pods.n, target.selector.pods.n];
+    });
+    expect(ends).toEqual([
+      [
+        ["a", "b"],
+        ["c", "d"],
+      ],
+      [
+        ["c", "d"],
+        ["a", "b"],
+      ],
+    ]);
+  });
+});
+
+interface Selector {
+  readonly pods: Readonly<Record<string, readonly string[]>>;
+}

@@ -1,0 +1,106 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import type { FaultEvidence, PlannedUpgrade, RunSpec } from "../../../../schema/run/spec.ts";
+import { agentsOf } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import { type UpgradeContext, upgrade } from "../../../../workloads/conductor/faults/upgrade.ts";
+import { Outgrown } from "../../../../workloads/conductor/incompatible-versions.ts";
+import { Kubernetes } from "../../../../workloads/conductor/kubernetes.ts";
+import { FakeKubernetes } from "../support/fake-kubernetes.ts";
+
+const names = ["kv-2", "kv-1", "kv-0"];
+let cluster: FakeKubernetes;
+let kubernetes: Kubernetes;
+let folder: string;
+
+beforeEach(async () => {
+  cluster = new FakeKubernetes();
+  await cluster.start();
+  for (const name of names) cluster.create(name, true);
+  cluster.configMaps.set("stored-data", { name: "kv" });
+  folder = await mkdtemp(join(tmpdir(), "orrery-upgrade-"));
+  await writeFile(join(folder, "token"), cluster.token);
+  kubernetes = new Kubernetes({ url: cluster.url, tokenFile: join(folder, "token") });
+});
+
+afterEach(async () => {
+  await kubernetes.close();
+  await cluster.stop();
+  await rm(folder, { recursive: true });
+});
+
+/** Upgrades members as a run does, and tells what was seen of it. */
+async function upgraded(image: string, changes: Partial<PlannedUpgrade> = {}): Promise<FaultEvidence | undefined> {
+  const fault: PlannedUpgrade = {
+    index: 0,
+    kind: "upgrade",
+    atMs: 0,
+    pods: names,
+    program: { image },
+    version: image,
+    before: ["node:one"],
+    oneWay: false,
+    ...changes,
+  };
+  const endpoints = names.map((pod, place) => ({ group: "", ordinal: 2 - place, pod, url: "http://unused" }));
+  const spec = { run: "r", endpoints, pods: { namespace: "test", selector: {} } } as unknown as RunSpec;
+  let last: FaultEvidence | undefined;
+  const context: UpgradeContext = {
+    spec,
+    kubernetes,
+    outgrown: new Outgrown(spec, kubernetes, undefined),
+    hit: new Set(),
+    byAgent: agentsOf(spec, ""),
+    role: async ({ pod, ordinal }) => ({ pod, ordinal, role: "follower" }),
+    now: Date.now,
+    over: new AbortController().signal,
+    save: async (evidence) => {
+      last = structuredClone(evidence);
+    },
+  };
+  await upgrade(fault, { plannedAtMs: Date.now(), latestAtMs: Number.POSITIVE_INFINITY }, context, undefined);
+  return last;
+}
+
+test("members get the new version one after the other, the last one first, in the name of Pulumi's plugin", async () => {
+  const evidence = await upgraded("node:two");
+  expect(evidence).toMatchObject({ applied: true, image: "node:two" });
+  expect(evidence?.reason).toBeUndefined();
+  expect(evidence?.members.map(({ pod, replacementUid }) => [pod, replacementUid])).toEqual(
+    names.map((name) => [name, cluster.pods.get(name)?.uid]),
+  );
+  const [first, second, third] = evidence?.members ?? [];
+  expect(second?.goneAtMs).toBeGreaterThanOrEqual(first?.readyAtMs ?? Infinity);
+  expect(third?.goneAtMs).toBeGreaterThanOrEqual(second?.readyAtMs ?? Infinity);
+  expect(new Set(cluster.statefulSet.changes.map(({ manager }) => manager))).toEqual(new Set(["pulumi-kubernetes"]));
+  expect(cluster.statefulSet.labels).toEqual({ "app.kubernetes.io/managed-by": "conductor" });
+  expect(cluster.configMaps.get("stored-data")).toEqual({ name: "kv" });
+});
+
+test("it stops half-way, and goes back", async () => {
+  expect(await upgraded("node:two", { members: 1 })).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
+  expect(await upgraded("node:one")).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
+  expect(cluster.statefulSet.replaced).toEqual(["kv-2", "kv-2"]);
+});
+
+test("a version that does not start stops it after the first member, and the way back is open", async () => {
+  cluster.statefulSet.broken.set("node:broken", "CrashLoopBackOff");
+  const reason = "kv-2 does not serve with node:broken: container node does not start: CrashLoopBackOff";
+  const broken = await upgraded("node:broken", { oneWay: true });
+  expect(broken).toMatchObject({ applied: false, reason, members: [{ pod: "kv-2", readyAtMs: null }] });
+  expect(cluster.configMaps.get("stored-data")).toEqual({ name: "kv" });
+  expect(await upgraded("node:one")).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
+  expect(cluster.statefulSet.replaced).toEqual(["kv-2", "kv-2"]);
+});
+
+test("versions that cannot use the data any more are recorded", async () => {
+  await upgraded("node:two", { oneWay: true, members: 1 });
+  const { outgrown = "" } = cluster.configMaps.get("stored-data") ?? {};
+  expect(JSON.parse(outgrown)).toEqual({ "node:one": "node:two" });
+});
+
+test("an upgrade that changes no member did not happen", async () => {
+  const reason = "every member had this version already";
+  expect(await upgraded("node:one")).toMatchObject({ applied: false, reason, members: [] });
+});

@@ -1,0 +1,62 @@
+import { expect, test } from "vitest";
+import type { PlannedMemberFault, RunSpec } from "../../../../schema/run/spec.ts";
+import type { FaultContext } from "../../../../workloads/conductor/faults/context.ts";
+import type { RoleWatch } from "../../../../workloads/conductor/faults/role-watch.ts";
+import { findVictims } from "../../../../workloads/conductor/faults/select-targets.ts";
+
+const endpoints = [0, 1, 2, 3].map((ordinal) => ({
+  group: "m",
+  ordinal,
+  pod: `m-${ordinal}`,
+  url: `http://m-${ordinal}`,
+}));
+const members = endpoints.map(({ pod, ordinal }) => ({ pod, ordinal, role: ordinal === 0 ? "leader" : "follower" }));
+const watch = { members: () => members, complete: true } as unknown as RoleWatch;
+const slow = (index: number, target: PlannedMemberFault["target"]): PlannedMemberFault => ({
+  index,
+  kind: "slow",
+  atMs: 1_000,
+  forMs: 5_000,
+  cpu: 0.1,
+  target,
+});
+
+/** Pods that each of these faults hits, one begun after the other. */
+async function hitBy(seed: number, faults: readonly PlannedMemberFault[]): Promise<string[][]> {
+  const context = {
+    spec: { seed, endpoints, faults } as unknown as RunSpec,
+    hit: new Set<string>(),
+    now: () => 0,
+    over: new AbortController().signal,
+  } as unknown as FaultContext;
+  const found: string[][] = [];
+  for (const fault of faults) {
+    const victims = await findVictims(fault, { plannedAtMs: 0, latestAtMs: 1 }, context, watch);
+    found.push(typeof victims === "string" ? [victims] : victims.map(({ endpoint }) => endpoint.pod));
+  }
+  return found;
+}
+
+test("faults that last at the same time hit different members, whatever the seed", async () => {
+  const one = { role: "follower", count: 1 };
+  for (let seed = 0; seed < 50; seed += 1) {
+    const hit = (await hitBy(seed, [slow(0, one), slow(1, one), slow(2, { ordinals: [3] })])).flat();
+    expect(new Set(hit).size, `seed ${seed}: ${hit.join()}`).toBe(3);
+  }
+});
+
+test("members are hit twice where there are no others", async () => {
+  const all = { role: "follower", count: 3 };
+  expect((await hitBy(1, [slow(0, all), slow(1, all)])).map((pods) => [...pods].sort())).toEqual([
+    ["m-1", "m-2", "m-3"],
+    ["m-1", "m-2", "m-3"],
+  ]);
+});
+
+test("a victim that did not report its role in time is recorded as a member", async () => {
+  const context = { spec: { seed: 1, endpoints }, hit: new Set(), now: () => 0, over: new AbortController().signal };
+  const silent = { members: () => [], complete: true } as unknown as RoleWatch;
+  const times = { plannedAtMs: 0, latestAtMs: 1 };
+  const victims = await findVictims(slow(0, { ordinals: [3] }), times, context as unknown as FaultContext, silent);
+  expect(victims).toEqual([{ endpoint: endpoints[3], role: "member" }]);
+});

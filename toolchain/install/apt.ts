@@ -1,0 +1,209 @@
+import { copyFile, mkdir, readdir, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { EnvironmentError } from "../../schema/errors.ts";
+import { freshFolder } from "../cache.ts";
+import { exec, run } from "../exec.ts";
+import { ifMissing } from "../files.ts";
+import type { OrreryHome } from "../home.ts";
+import { withLock } from "../lock.ts";
+import { runTask } from "../progress.ts";
+import type { ToolContext } from "../tool-spec.ts";
+
+/** The part of a tool's context that work with Debian packages needs. */
+export type PackageContext = Pick<ToolContext, "home" | "progress" | "signal">;
+
+/** Hooks that the system may have configured act on the system's folders, so none of them may run. */
+const hooks = [
+  "APT::Update::Pre-Invoke",
+  "APT::Update::Post-Invoke",
+  "APT::Update::Post-Invoke-Success",
+  "DPkg::Pre-Invoke",
+  "DPkg::Post-Invoke",
+  "DPkg::Pre-Install-Pkgs",
+];
+/** The C library has to match the loader of this system, so the system's own is always used. */
+const neverUnpacked = /^(libc6|libc-bin|libc6-dev|locales)_/;
+
+/** True where this system has the Debian package tools. */
+export async function hasApt(): Promise<boolean> {
+  const runs = async (name: string) => (await ifMissing(exec(name, ["--version"]), undefined))?.code === 0;
+  return (await runs("apt-get")) && (await runs("dpkg-deb"));
+}
+
+/**
+ * The configuration of a package manager whose every written file lies in `root`: lists, archives, logs, locks and a
+ * copy of the status of installed packages. Read after the system's own, whose sources, keys and proxies it keeps.
+ *
+ * @param indexTargets Extra indexes (icons, file lists) the system would download and we have no use for
+ */
+export function aptConfiguration(root: string, indexTargets: readonly string[]): string {
+  return [
+    ...hooks.map((hook) => `#clear ${hook};`),
+    `Dir::State "${root}/state";`,
+    `Dir::State::lists "lists";`,
+    // apt locks the folder of the status file, which thereby is ours too.
+    `Dir::State::status "${root}/state/status";`,
+    `Dir::State::extended_states "${root}/state/extended_states";`,
+    `Dir::Cache "${root}/cache";`,
+    `Dir::Cache::archives "archives";`,
+    `Dir::Cache::pkgcache "pkgcache.bin";`,
+    `Dir::Cache::srcpkgcache "srcpkgcache.bin";`,
+    `Dir::Log "${root}/log";`,
+    // apt's download user cannot enter a home folder; the signatures are what is relied on.
+    `APT::Sandbox::User "root";`,
+    `APT::Update::Error-Mode "any";`,
+    `Acquire::Languages "none";`,
+    `Acquire::Retries "2";`,
+    `Acquire::http::Timeout "15";`,
+    `Acquire::https::Timeout "15";`,
+    ...indexTargets.map((target) => `Acquire::IndexTargets::deb::${target}::DefaultEnabled "false";`),
+    "",
+  ].join("\n");
+}
+
+/**
+ * What comes along with packages: nothing, what they need that this system does not have, or all that they need, for a
+ * system that has nothing yet.
+ */
+type Company = "alone" | "missing" | "complete";
+
+/**
+ * Downloads packages and what comes along with them. Nothing is installed.
+ *
+ * @param use Takes what it needs of the archives, which are removed afterwards
+ * @throws EnvironmentError when they cannot be had
+ */
+export async function downloadPackages<Result>(
+  context: PackageContext,
+  names: readonly string[],
+  company: Company,
+  use: (archives: readonly string[]) => Promise<Result>,
+): Promise<Result> {
+  const { home, progress, signal } = context;
+  const onWait = (holder: string) => progress.note(`waiting for ${holder}, which is unpacking packages`);
+  const fetchAndUse = async () => {
+    const result = await use(await downloadAlone(context, names, company));
+    await rm(join(home.apt, "cache/archives"), { recursive: true });
+    return result;
+  };
+  return await withLock(join(home.locks, "apt"), fetchAndUse, { signal, onWait });
+}
+
+/** Messages of apt about sources that failed, by home: a process fetches the lists once. */
+const fetchedLists = new Map<string, string>();
+
+/** {@link downloadPackages} for whoever holds the lock. */
+async function downloadAlone(context: PackageContext, names: readonly string[], company: Company): Promise<string[]> {
+  const { home, signal } = context;
+  const config = await prepareApt(home);
+  const problem = fetchedLists.get(home.apt) ?? (await updateLists(context, config));
+  fetchedLists.set(home.apt, problem);
+  return await fetchArchives(context, config, names, company).catch((error: unknown) => {
+    signal?.throwIfAborted();
+    throw unavailable(names, error, problem);
+  });
+}
+
+/** Unpacks archives into a folder, all but the C library. */
+export async function unpackArchives(
+  archives: readonly string[],
+  folder: string,
+  options: { readonly signal?: AbortSignal | undefined; readonly withCLibrary?: boolean } = {},
+): Promise<void> {
+  for (const archive of archives) {
+    const name = archive.slice(archive.lastIndexOf("/") + 1);
+    if (options.withCLibrary !== true && neverUnpacked.test(name)) continue;
+    await run("dpkg-deb", ["-x", archive, folder], { signal: options.signal });
+  }
+}
+
+/** The list of installed packages of a system that has none. */
+const noPackages = "state/no-packages";
+
+async function prepareApt(home: OrreryHome): Promise<string> {
+  for (const folder of ["state/lists/partial", "cache", "log"]) {
+    await mkdir(join(home.apt, folder), { recursive: true });
+  }
+  const status = join(home.apt, "state/status");
+  await copyFile("/var/lib/dpkg/status", status);
+  const { atime, mtime } = await stat("/var/lib/dpkg/status");
+  await utimes(status, atime, mtime); // with another time, apt would not believe its own cache
+  const dump = await run("apt-config", ["dump", "--format", "%F%n", "Acquire::IndexTargets::deb"]);
+  const targets = new Set<string>();
+  for (const line of dump.split("\n")) {
+    const target = line.split("::")[3];
+    if (target !== undefined && target !== "" && target !== "Packages" && target !== "Translations")
+      targets.add(target);
+  }
+  await writeFile(join(home.apt, noPackages), "");
+  const config = join(home.apt, "apt.conf");
+  await writeFile(config, aptConfiguration(home.apt, [...targets]));
+  return config;
+}
+
+/**
+ * Fetches the lists. One source that fails, of many, matters only when it has the wanted packages.
+ *
+ * @returns what apt says about sources that failed
+ */
+async function updateLists({ progress, signal }: PackageContext, config: string): Promise<string> {
+  const task = "package lists";
+  progress.start(task);
+  const { code, stderr } = await exec("apt-get", ["-c", config, "-q", "update"], { env: aptEnvironment(), signal });
+  const problem = code === 0 ? "" : stderr.trim();
+  progress.done(task, problem || undefined);
+  return problem;
+}
+
+async function fetchArchives(
+  { home, progress, signal }: PackageContext,
+  config: string,
+  names: readonly string[],
+  company: Company,
+): Promise<string[]> {
+  const archives = join(home.apt, "cache/archives");
+  await freshFolder(archives); // what is in it afterwards is what apt found necessary
+  await mkdir(join(archives, "partial"));
+  const task = `packages ${names.join(", ")}`;
+  let done = 0;
+  let hasPlan = false;
+  const onLine = (line: string) => {
+    hasPlan ||= /^(Get|Ign|Err):/.test(line);
+    if (line.startsWith("Get:")) progress.update(task, { done: ++done, unit: "packages", detail: line });
+  };
+  const options = { env: aptEnvironment(), signal, cwd: archives, onLine };
+  const fetch = async () => {
+    if (company !== "alone") {
+      const bare = company === "complete" ? ["-o", `Dir::State::status=${join(home.apt, noPackages)}`] : [];
+      const install = ["-q", "-y", "--no-install-recommends", "--download-only", ...bare, "install", ...names];
+      const { code, stderr } = await exec("apt-get", ["-c", config, ...install], options);
+      if (code !== 0 && hasPlan) throw new Error(`apt-get exited with ${code}: ${stderr.trim()}`);
+    }
+    // Packages that conflict with installed ones, or are installed already, are fetched without what they need.
+    const present = (await readdir(archives)).map(packageOf);
+    const missing = names.filter((name) => !present.includes(name));
+    if (missing.length > 0) await run("apt-get", ["-c", config, "-q", "download", ...missing], options);
+    return (await readdir(archives)).filter((file) => file.endsWith(".deb"));
+  };
+  const detail = (files: readonly string[]) => `${files.length} packages`;
+  const files = await runTask(progress, task, fetch, { unit: "packages", detail });
+  return files.map((file) => join(archives, file));
+}
+
+function packageOf(file: string): string {
+  return file.slice(0, file.indexOf("_"));
+}
+
+function aptEnvironment(): NodeJS.ProcessEnv {
+  return { ...process.env, LC_ALL: "C", DEBIAN_FRONTEND: "noninteractive" };
+}
+
+/** @param problem What apt said about its lists */
+function unavailable(names: readonly string[], cause: unknown, problem: string): EnvironmentError {
+  const what = `The packages ${names.join(", ")} cannot be downloaded: ${(cause as Error).message}`;
+  const offered = `Check that the distribution offers them (apt-cache policy ${names.join(" ")}), or install them yourself.`;
+  const updated = "Check that `apt-get update` works on this machine (network, proxy, sources), then try again.";
+  return problem === ""
+    ? new EnvironmentError(what, offered, { cause })
+    : new EnvironmentError(`${what}\n${problem}`, updated, { cause });
+}

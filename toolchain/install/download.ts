@@ -1,0 +1,131 @@
+import { type FileHandle, mkdir, open, rm, stat } from "node:fs/promises";
+import { basename, dirname } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Response } from "undici";
+import { EnvironmentError } from "../../schema/errors.ts";
+import { sha256Of } from "../../schema/files/file-digest.ts";
+import { ifMissing } from "../files.ts";
+import { get, NetworkError } from "../network.ts";
+import { type Progress, runTask, startEta } from "../progress.ts";
+
+const attempts = 4;
+
+/** A file to download. */
+export interface Download {
+  readonly url: string;
+  /** The file to write; what an earlier attempt left in it is continued. */
+  readonly path: string;
+  readonly sha256: string;
+  readonly progress: Progress;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Downloads a file and checks it. A download that broke off, in this process or an earlier one, goes on behind the
+ * bytes that are there.
+ *
+ * @throws NetworkError when the file cannot be had; what has come stays for the next attempt
+ * @throws EnvironmentError when the content is not what was announced; the file is removed
+ */
+export async function download(request: Download): Promise<void> {
+  const task = `download ${basename(new URL(request.url).pathname)}`;
+  await mkdir(dirname(request.path), { recursive: true });
+  const fetchWhole = async () => {
+    const resumed = await sizeOf(request.path);
+    await transfer(request, task);
+    if ((await sha256Of(request.path)) !== request.sha256 && resumed > 0) {
+      // The part that was there may have been the beginning of another file.
+      await rm(request.path);
+      await transfer(request, task);
+    }
+    await requireDigest(request.path, request.sha256, request.url);
+  };
+  await runTask(request.progress, task, fetchWhole, { unit: "bytes" });
+}
+
+/**
+ * Checks a file that was downloaded.
+ *
+ * @throws EnvironmentError when it is not what was announced; it is removed then
+ */
+export async function requireDigest(path: string, sha256: string, name: string = basename(path)): Promise<void> {
+  const found = await sha256Of(path);
+  if (found === sha256) return;
+  await rm(path);
+  throw new EnvironmentError(
+    `${name} has SHA-256 ${found}, expected ${sha256}; the file was removed.`,
+    "Try again. If the error persists, something between this machine and the server is modifying files: set ORRERY_OFFLINE=1 to build from source.",
+  );
+}
+
+/** Tries a few times, each behind what has come so far. */
+async function transfer(request: Download, task: string): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await continueTransfer(request, task);
+      return;
+    } catch (error) {
+      request.signal?.throwIfAborted();
+      if (!(error instanceof NetworkError) || !error.isPassing || attempt === attempts) throw error;
+      await sleep(250 * attempt, undefined, request.signal === undefined ? {} : { signal: request.signal });
+    }
+  }
+}
+
+async function continueTransfer(request: Download, task: string): Promise<void> {
+  const have = await sizeOf(request.path);
+  const headers: Record<string, string> = have > 0 ? { range: `bytes=${have}-` } : {};
+  const response = await get(request.url, headers, request.signal);
+  if (response.status === 416) {
+    // Everything is there already, or the file became shorter: the digest tells which.
+    await response.body?.cancel();
+    return;
+  }
+  if (response.status !== 200 && response.status !== 206) {
+    await response.body?.cancel();
+    const isPassing = response.status >= 500 || response.status === 429;
+    throw new NetworkError(`${request.url} answers ${response.status} ${response.statusText}`, { isPassing });
+  }
+  const offset = response.status === 206 ? have : 0;
+  const file = await open(request.path, offset > 0 ? "a" : "w");
+  try {
+    await copyBody(response, file, offset, request, task);
+  } finally {
+    await file.close();
+  }
+}
+
+async function copyBody(
+  response: Response,
+  file: FileHandle,
+  offset: number,
+  request: Download,
+  task: string,
+): Promise<void> {
+  const length = response.headers.get("content-length");
+  const total = length === null ? undefined : offset + Number(length);
+  const eta = startEta(offset);
+  let done = offset;
+  let reported = 0;
+  if (response.body === null) throw new NetworkError(`${request.url} returned no body`);
+  try {
+    for await (const chunk of response.body) {
+      await file.writeFile(chunk);
+      done += chunk.byteLength;
+      if (Date.now() - reported < 200) continue;
+      reported = Date.now();
+      const etaMs = total === undefined ? undefined : eta(done, total);
+      request.progress.update(task, { done, total, unit: "bytes", etaMs });
+    }
+  } catch (error) {
+    request.signal?.throwIfAborted();
+    throw new NetworkError(
+      `the download of ${request.url} was interrupted after ${done} bytes: ${(error as Error).message}`,
+      {
+        cause: error,
+      },
+    );
+  }
+}
+
+const sizeOf = async (path: string): Promise<number> => (await ifMissing(stat(path), { size: 0 })).size;

@@ -1,0 +1,99 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { LinkSet } from "../../../schema/links/link-set.ts";
+import type { FaultEvidence, PlannedLinkFault } from "../../../schema/run/spec.ts";
+import { seededRandom } from "../../core/random.ts";
+import { chooseLinks } from "../network/choose-links.ts";
+import type { LinkControl } from "../network/control.ts";
+import { type Evidence, type FaultContext, type FaultTimes, leaderNotes, observe } from "./context.ts";
+import { withEvidence } from "./execute-fault.ts";
+import type { RoleWatch } from "./role-watch.ts";
+
+const pollMs = 20;
+/** Keeps the choice of links apart from other seeded choices. */
+const linkStream = 0x6c6b;
+
+/**
+ * Puts a fault on links for its time, and watches who leads meanwhile. Whether packets fared as was asked for, the probes
+ * of the whole run tell.
+ *
+ * @param earlier Evidence kept by a conductor that was stopped in the middle. Its end left the links as they were before.
+ */
+export async function carryOutOnLinks(
+  fault: PlannedLinkFault,
+  times: FaultTimes,
+  context: LinkContext,
+  earlier: FaultEvidence | undefined,
+): Promise<void> {
+  if (earlier !== undefined) {
+    await context.save(earlier.healedAtMs == null ? { ...earlier, applied: false, reason: brokenOff } : earlier);
+    return;
+  }
+  await withEvidence(fault, times, context, undefined, async (evidence, watch) => {
+    evidence.healedAtMs = null;
+    const links = await findLinks({ ...fault, links: evidence.choice ?? fault.links }, times, context, watch);
+    if (typeof links === "string") evidence.reason = links;
+    else if (context.links !== undefined) await hold(fault, links, context.links, { context, evidence, watch });
+  });
+}
+
+interface LinkContext extends FaultContext {
+  readonly links: LinkControl | undefined;
+}
+
+const brokenOff = "the conductor was started again while it lasted, and its links were left alone from then on";
+
+interface Watched {
+  readonly context: FaultContext;
+  readonly evidence: Evidence;
+  readonly watch: RoleWatch;
+}
+
+async function hold(
+  { index, shape, forMs }: PlannedLinkFault,
+  links: LinkSet,
+  control: LinkControl,
+  { context, evidence, watch }: Watched,
+): Promise<void> {
+  evidence.linkGroups = links.groups;
+  evidence.leaderBefore = watch.leader() ?? null;
+  evidence.actedAtMs = context.now();
+  await context.save(evidence);
+  const { atMs, problems } = await control.put(index, links, shape);
+  evidence.actedAtMs = atMs;
+  observe(evidence, context, `${links.size} links changed`);
+  await watchLeader(atMs + forMs, { context, evidence, watch });
+  const healed = await control.lift(index);
+  evidence.healedAtMs = healed.atMs;
+  observe(evidence, context, "the links are as before");
+  const failures = [...new Set([...problems, ...healed.problems])];
+  evidence.applied = failures.length === 0 && healed.atMs - atMs >= forMs;
+  if (!evidence.applied) evidence.reason = failures.join("; ") || "the run ended before the fault did";
+}
+
+async function watchLeader(untilMs: number, { context, evidence, watch }: Watched): Promise<void> {
+  const noteLeader = leaderNotes(evidence, context, watch);
+  while (context.now() < untilMs && !context.over.aborted) {
+    await noteLeader();
+    await sleep(pollMs);
+  }
+}
+
+/** Links by the members' roles now; waited for while that can still matter. */
+async function findLinks(
+  fault: PlannedLinkFault,
+  { latestAtMs }: FaultTimes,
+  { spec, now, over }: FaultContext,
+  watch: RoleWatch,
+): Promise<LinkSet | string> {
+  let links: LinkSet | string = "no member answered";
+  while (now() < latestAtMs && !over.aborted) {
+    if (watch.complete) {
+      const roles = new Map(watch.members().map(({ pod, role }) => [pod, role]));
+      const members = spec.endpoints.map(({ pod, ordinal }) => ({ pod, ordinal, role: roles.get(pod) ?? "unknown" }));
+      links = chooseLinks(fault.links, members, seededRandom(spec.seed, fault.index, linkStream));
+      if (typeof links !== "string") return links;
+    }
+    await sleep(pollMs);
+  }
+  return links;
+}

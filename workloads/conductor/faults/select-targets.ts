@@ -1,0 +1,83 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { overlap } from "../../../schema/faults/overlaps.ts";
+import { isBlockEvent } from "../../../schema/faults/timing.ts";
+import { isPlace, placeText } from "../../../schema/placement/zones.ts";
+import type { Endpoint, PlannedFault, PlannedMemberFault, PlannedRequest } from "../../../schema/run/spec.ts";
+import { seededRandom, shuffled } from "../../core/random.ts";
+import { rolesText } from "../network/choose-links.ts";
+import type { FaultContext, FaultTimes } from "./context.ts";
+import type { RoleWatch } from "./role-watch.ts";
+
+export interface Victim {
+  readonly endpoint: Endpoint;
+  readonly role: string;
+}
+
+const pollMs = 20;
+/** Keeps the choice of victims apart from other seeded choices. */
+const victimStream = 0x6b69;
+
+/**
+ * Members in the wanted role, waited for while it can still matter; or why there are none. Where there is a choice, those
+ * that another fault hits at the same time are left out.
+ */
+export async function findVictims(
+  fault: PlannedMemberFault | PlannedRequest,
+  { latestAtMs }: FaultTimes,
+  context: FaultContext,
+  watch: RoleWatch,
+): Promise<Victim[] | string> {
+  const { target } = fault;
+  if (isPlace(target)) return `the members in ${placeText(target)} are not known`;
+  const { endpoints, seed } = context.spec;
+  let seen = "no member answered";
+  while (context.now() < latestAtMs && !context.over.aborted) {
+    const members = watch.members();
+    const roles = new Map(members.map(({ pod, role }) => [pod, role]));
+    if ("ordinals" in target) {
+      const missing = target.ordinals.filter((ordinal) => endpoints.every((endpoint) => endpoint.ordinal !== ordinal));
+      if (missing.length > 0) {
+        return `the network has no member with ordinal ${missing.join(", ")}`;
+      }
+      if (watch.complete) {
+        const meant = endpoints.filter(({ ordinal }) => target.ordinals.includes(ordinal));
+        for (const { pod } of meant) context.hit.add(pod);
+        return meant.map((endpoint) => ({
+          endpoint,
+          role: roles.get(endpoint.pod) ?? "member",
+        }));
+      }
+    } else {
+      const holders = endpoints
+        .map((endpoint) => ({ endpoint, role: roles.get(endpoint.pod) ?? "" }))
+        .filter(({ role }) => role === target.role);
+      if (watch.complete && holders.length >= target.count) {
+        const free = holders.filter(({ endpoint }) => !isWanted(endpoint, fault, context));
+        const from = free.length >= target.count ? free : holders;
+        const chosen = shuffled(from, seededRandom(seed, fault.index, victimStream)).slice(0, target.count);
+        for (const { endpoint } of chosen) context.hit.add(endpoint.pod);
+        return chosen;
+      }
+      seen = rolesText(members) || seen;
+    }
+    await sleep(pollMs);
+  }
+  const wanted = "ordinals" in target ? `ordinal ${target.ordinals.join(", ")}` : `${target.count} ${target.role}`;
+  return `${wanted} could not be found before the measure phase ended: ${seen}`;
+}
+
+/** Tells if another fault hits the member now, or names it and may last at the same time. */
+function isWanted({ pod, ordinal }: Endpoint, fault: PlannedFault, { hit, spec }: FaultContext): boolean {
+  const span = ({ atMs, forMs = 0 }: PlannedFault) => ({ at: atMs, for: forMs });
+  return (
+    hit.has(pod) ||
+    spec.faults.some(
+      (other) =>
+        other.index !== fault.index &&
+        "target" in other &&
+        "ordinals" in other.target &&
+        other.target.ordinals.includes(ordinal) &&
+        (isBlockEvent(fault.when) || isBlockEvent(other.when) || overlap(span(fault), span(other))),
+    )
+  );
+}

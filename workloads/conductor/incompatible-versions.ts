@@ -1,0 +1,41 @@
+import { log } from "../../nodes/shared/log.ts";
+import { dataRecordName, outgrownKey } from "../../schema/actions/upgrades.ts";
+import type { PlannedUpgrade, RunSpec } from "../../schema/run/spec.ts";
+import type { ConnectorModule } from "../core/connector.ts";
+import type { Kubernetes } from "./kubernetes.ts";
+
+/** Records which versions of the members cannot use the data any more, so that nobody deploys them on it. */
+export class Outgrown {
+  readonly #spec: RunSpec;
+  readonly #kubernetes: Pick<Kubernetes, "configMapValue" | "changeConfigMap">;
+  readonly #ask: ConnectorModule["dataFormat"];
+
+  constructor(
+    spec: RunSpec,
+    kubernetes: Pick<Kubernetes, "configMapValue" | "changeConfigMap">,
+    ask: ConnectorModule["dataFormat"],
+  ) {
+    this.#spec = spec;
+    this.#kubernetes = kubernetes;
+    this.#ask = ask;
+  }
+
+  /** The format of a member's data; undefined where nobody knows. */
+  async formatOf(pod: string): Promise<number | undefined> {
+    const endpoint = this.#spec.endpoints.find((one) => one.pod === pod);
+    return endpoint && (await this.#ask?.(endpoint));
+  }
+
+  /** @param formatBefore Format of the member's data before it was upgraded */
+  async note(upgrade: PlannedUpgrade, pod: string, formatBefore: number | undefined): Promise<void> {
+    const { oneWay, version, before } = upgrade;
+    const format = await this.formatOf(pod);
+    const isNewer = format !== undefined && formatBefore !== undefined && format > formatBefore;
+    if (!(oneWay || isNewer) || before.length === 0) return;
+    const { namespace } = this.#spec.pods;
+    const known = JSON.parse((await this.#kubernetes.configMapValue(namespace, dataRecordName, outgrownKey)) ?? "{}");
+    const outgrown = { ...known, ...Object.fromEntries(before.map((earlier) => [earlier, version])) };
+    await this.#kubernetes.changeConfigMap(namespace, dataRecordName, { [outgrownKey]: JSON.stringify(outgrown) });
+    log("info", "earlier versions can no longer use the data", { version, before });
+  }
+}

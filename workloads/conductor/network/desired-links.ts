@@ -1,0 +1,99 @@
+import type { LinkSet } from "../../../schema/links/link-set.ts";
+import {
+  combined,
+  isPlain,
+  type Link,
+  type LinkProfile,
+  type LinkShape,
+  plainLink,
+} from "../../../schema/links/links.ts";
+import type { PlacedPod } from "../kubernetes-objects.ts";
+import type { WantedPod } from "./agent-connection.ts";
+
+/** Shapes that links are to have now: those of the run's profile, and of the faults that are on them. */
+export class WantedLinks {
+  readonly #profile: LinkProfile | undefined;
+  /** By fault. */
+  readonly #changes = new Map<number, { readonly links: LinkSet; readonly shape: LinkShape }>();
+  #hasProfile = false;
+
+  constructor(profile: LinkProfile | undefined) {
+    this.#profile = profile;
+  }
+
+  /** Indexes of the faults that are on links. */
+  get faults(): readonly number[] {
+    return [...this.#changes.keys()];
+  }
+
+  /** The links of each of these faults. */
+  get sets(): readonly LinkSet[] {
+    return [...this.#changes.values()].map(({ links }) => links);
+  }
+
+  applyProfile(): void {
+    this.#hasProfile = true;
+  }
+
+  put(fault: number, links: LinkSet, shape: LinkShape): void {
+    this.#changes.set(fault, { links, shape });
+  }
+
+  lift(fault: number): void {
+    this.#changes.delete(fault);
+  }
+
+  shapeOf({ from, to }: Link): LinkShape {
+    return from === to ? plainLink : this.#combine(from, to, (links) => links.has(from, to));
+  }
+
+  /** A fault is on it. */
+  isHit({ from, to }: Link): boolean {
+    return this.sets.some((links) => links.has(from, to));
+  }
+
+  /** False while a fault cuts two members off from each other, be it in one direction only. */
+  connects(one: string, other: string): boolean {
+    for (const { links, shape } of this.#changes.values()) {
+      if (shape.cut && (links.has(one, other) || links.has(other, one))) return false;
+    }
+    return true;
+  }
+
+  regionOf(pod: string): string {
+    return this.#profile?.regions[pod] ?? "";
+  }
+
+  /**
+   * Describes the incoming links of all pods for the agents. Pods with the same region and the same side of every fault form a group,
+   * so the description grows with the number of pods and not with the number of links.
+   */
+  describe(pods: ReadonlyMap<string, PlacedPod>) {
+    const { sets } = this;
+    const keyOf = ({ name }: PlacedPod) => [this.regionOf(name), ...sets.map((links) => links.sideOf(name))].join("|");
+    const groups = [...Map.groupBy(pods.values(), keyOf).values()] as [PlacedPod, ...PlacedPod[]][];
+    const incoming = new Map<string, Pick<WantedPod, "groups" | "links">>();
+    for (const receivers of groups) {
+      const [{ name: to }] = receivers;
+      const shaped = groups.flatMap(([{ name: from }], group) => {
+        const shape = this.#combine(from, to, (links) => links.spans(from, to));
+        return isPlain(shape) ? [] : { ...shape, group };
+      });
+      for (const { name } of receivers) {
+        const exceptions = [...new Set(sets.flatMap((links) => links.exceptionsTo(name)))];
+        const links = exceptions.flatMap((from) => {
+          const sender = pods.get(from);
+          return sender === undefined ? [] : { ...this.shapeOf({ from, to: name }), from: sender.address };
+        });
+        incoming.set(name, { groups: shaped, links });
+      }
+    }
+    return { groups: groups.map((group) => group.map(({ address }) => address)), incoming };
+  }
+
+  #combine(from: string, to: string, isOn: (links: LinkSet) => boolean): LinkShape {
+    const own = this.#hasProfile ? this.#profile?.shapes[this.regionOf(from)]?.[this.regionOf(to)] : undefined;
+    const changes = [...this.#changes.values()].flatMap(({ links, shape }) => (isOn(links) ? shape : []));
+    return combined([...(own === undefined ? [] : [own]), ...changes]);
+  }
+}

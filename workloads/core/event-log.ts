@@ -1,0 +1,182 @@
+import { eventColumns } from "../../schema/results/run-files.ts";
+import type { Outcome } from "./connector.ts";
+import type { Completed } from "./load.ts";
+import { writeParquet } from "./tables.ts";
+import { isOfEarlierRun } from "./values.ts";
+
+const chunkRows = 65_536;
+
+type ColumnName = (typeof eventColumns)[number]["name"];
+type ColumnData = Int32Array | BigInt64Array | (string | bigint | null)[];
+type Effect = "once" | "repeated" | "unknown" | "none";
+
+/** Reads and writes of keys: 14 bytes a row. */
+class Accesses {
+  /** Place in the list of keys, and 1; 0 for none. */
+  readonly key = new Uint32Array(chunkRows);
+  /** NaN for none. */
+  readonly value = new Float64Array(chunkRows).fill(Number.NaN);
+  /** Code of its text, and 1; 0 for none. */
+  readonly effect = new Uint16Array(chunkRows);
+}
+
+/** Rows of operations, column by column: 24 bytes a row, so that ten million fit into 240 MB. */
+class Chunk {
+  rows = 0;
+  readonly operation = new Uint16Array(chunkRows);
+  readonly outcome = new Uint16Array(chunkRows);
+  readonly measured = new Uint8Array(chunkRows);
+  readonly endpoint = new Int16Array(chunkRows);
+  readonly attempts = new Uint8Array(chunkRows);
+  readonly intendedUs = new Float64Array(chunkRows);
+  /** Since the intended time; 71 minutes at most. */
+  readonly sentAfterUs = new Uint32Array(chunkRows);
+  readonly completedAfterUs = new Uint32Array(chunkRows);
+  /** There once an operation told its key. */
+  accesses: Accesses | undefined;
+}
+
+/** Every operation of one worker; kept in memory, since writing while the load runs would hold up the event loop. */
+export class EventLog {
+  readonly #worker: number;
+  readonly #run: string | undefined;
+  readonly #chunks: Chunk[] = [];
+  readonly #texts: string[] = [];
+  readonly #codes = new Map<string, number>();
+  readonly #keys: string[] = [];
+  readonly #placesOfKeys = new Map<string, number>();
+
+  /** @param run Its values are told from those that an earlier run has left */
+  constructor(worker: number, run?: string) {
+    this.#worker = worker;
+    this.#run = run;
+  }
+
+  add(done: Completed, measured: boolean, outcome: string): void {
+    let chunk = this.#chunks.at(-1);
+    if (chunk === undefined || chunk.rows === chunkRows) {
+      chunk = new Chunk();
+      this.#chunks.push(chunk);
+    }
+    const row = chunk.rows;
+    chunk.operation[row] = this.#codeOf(done.operation);
+    chunk.outcome[row] = this.#codeOf(outcome);
+    chunk.measured[row] = measured ? 1 : 0;
+    chunk.endpoint[row] = done.outcome.endpoint;
+    chunk.attempts[row] = Math.min(255, done.outcome.attempts);
+    chunk.intendedUs[row] = done.intendedUs;
+    chunk.sentAfterUs[row] = done.sentUs - done.intendedUs;
+    chunk.completedAfterUs[row] = done.completedUs - done.intendedUs;
+    const access = done.outcome.write ?? done.outcome.read;
+    if (access !== undefined) {
+      const effect = effectOf(done.outcome);
+      chunk.accesses ??= new Accesses();
+      chunk.accesses.key[row] = this.#placeOfKey(access.key) + 1;
+      chunk.accesses.value[row] = access.value === null ? Number.NaN : this.#numberOf(access.value);
+      chunk.accesses.effect[row] = effect === undefined ? 0 : this.#codeOf(effect) + 1;
+    }
+    chunk.rows += 1;
+  }
+
+  get rows(): number {
+    return this.#chunks.reduce((sum, chunk) => sum + chunk.rows, 0);
+  }
+
+  /** Writes `events.parquet`, and forgets the rows. */
+  async write(file: string): Promise<void> {
+    await writeParquet(file, eventColumns, this.#takeOut());
+  }
+
+  *#takeOut(): Generator<(name: ColumnName) => ColumnData> {
+    for (let chunk = this.#chunks.shift(); chunk !== undefined; chunk = this.#chunks.shift()) {
+      const rows = chunk;
+      yield (name) => this.#column(rows, name);
+    }
+  }
+
+  #numberOf(value: string): number {
+    const isEarlier = this.#run !== undefined && isOfEarlierRun(value, this.#run);
+    return isEarlier ? -valueNumber(value) : valueNumber(value);
+  }
+
+  #placeOfKey(key: string): number {
+    const known = this.#placesOfKeys.get(key) ?? this.#keys.length;
+    if (known === this.#keys.length) {
+      this.#keys.push(key);
+      this.#placesOfKeys.set(key, known);
+    }
+    return known;
+  }
+
+  #codeOf(text: string): number {
+    const known = this.#codes.get(text);
+    if (known !== undefined) {
+      return known;
+    }
+    if (this.#texts.length > 65_535) {
+      throw new RangeError(`more than 65,536 distinct operations and outcomes; the last is "${text}"`);
+    }
+    const code = this.#texts.push(text) - 1;
+    this.#codes.set(text, code);
+    return code;
+  }
+
+  #column(chunk: Chunk, name: ColumnName): ColumnData {
+    const texts = (codes: Uint16Array): string[] =>
+      Array.from(codes.subarray(0, chunk.rows), (code) => this.#texts[code] ?? "");
+    const times = (afterUs: (row: number) => number): BigInt64Array =>
+      BigInt64Array.from({ length: chunk.rows }, (_, row) => BigInt((chunk.intendedUs[row] ?? 0) + afterUs(row)));
+    const ofAccess = <T>(of: (accesses: Accesses, row: number) => T | undefined): (T | null)[] =>
+      Array.from({ length: chunk.rows }, (_, row) => (chunk.accesses && of(chunk.accesses, row)) ?? null);
+    switch (name) {
+      case "worker":
+        return new Int32Array(chunk.rows).fill(this.#worker);
+      case "operation":
+        return texts(chunk.operation);
+      case "phase":
+        return Array.from(chunk.measured.subarray(0, chunk.rows), (measured) =>
+          measured === 1 ? "measure" : "warmup",
+        );
+      case "endpoint":
+        return Int32Array.from(chunk.endpoint.subarray(0, chunk.rows));
+      case "intended_us":
+        return times(() => 0);
+      case "sent_us":
+        return times((row) => chunk.sentAfterUs[row] ?? 0);
+      case "completed_us":
+        return times((row) => chunk.completedAfterUs[row] ?? 0);
+      case "outcome":
+        return texts(chunk.outcome);
+      case "attempts":
+        return Int32Array.from(chunk.attempts.subarray(0, chunk.rows));
+      case "key":
+        return ofAccess(({ key }, row) => this.#keys[(key[row] ?? 0) - 1]);
+      case "value":
+        return ofAccess(({ value }, row) => (Number.isNaN(value[row]) ? null : BigInt(value[row] ?? 0)));
+      case "effect":
+        return ofAccess(({ effect }, row) => this.#texts[(effect[row] ?? 0) - 1]);
+    }
+  }
+}
+
+function effectOf({ ok, write }: Outcome): Effect | undefined {
+  if (write === undefined) {
+    return undefined;
+  }
+  return ok ? (write.lingering ? "repeated" : "once") : write.refused ? "none" : "unknown";
+}
+
+/** Values that begin alike for so long, and are of one length, get one number. */
+const comparedCharacters = 128;
+
+/** A number of 53 bits that stands for a value: two hashes in the manner of FNV-1a. */
+function valueNumber(value: string): number {
+  let first = 0x811c9dc5 ^ value.length;
+  let second = value.length;
+  for (let place = 0; place < value.length && place < comparedCharacters; place += 1) {
+    const character = value.charCodeAt(place);
+    first = Math.imul(first ^ character, 0x01000193);
+    second = Math.imul(second ^ character, 0x9e3779b1);
+  }
+  return (first >>> 0) * 2 ** 21 + (second >>> 11);
+}

@@ -1,0 +1,143 @@
+import { messageOf } from "../../schema/errors.ts";
+import type { ResultTypes, Variables } from "../../schema/expressions/templates.ts";
+import { parseExactJson, stringifyExactJson } from "../../schema/files/exact-numbers.ts";
+import { answerLanguage, type Operation, transactionLanguage } from "../../schema/systems/custom-requests.ts";
+import { type Answer, jsonOf } from "../core/exchange.ts";
+import { errorMessageOf } from "../core/failures.ts";
+import { rpcCallsIn, rpcErrorIn, rpcResponsesIn } from "./rpc-errors.ts";
+
+/** An answer as expressions see it; its JSON is parsed once, and only if an expression uses it. */
+export function variablesOf({ status, body }: Answer): Variables {
+  let parsed: { readonly json: unknown } | undefined;
+  return {
+    status: BigInt(status),
+    body,
+    get json() {
+      parsed ??= { json: jsonOf(body, parseExactJson) ?? null };
+      return parsed.json;
+    },
+  };
+}
+
+/** An expression over the variables of an answer. It throws an Error if the answer has another form than it expects. */
+export type Reading<Value> = (answer: Variables) => Value;
+
+function compileAs<Value>(
+  text: string,
+  types: ResultTypes,
+  expected: string,
+  convert: (value: unknown) => Value | undefined,
+  language = answerLanguage,
+): Reading<Value> {
+  const read = language.compile(text, ...types);
+  return (answer) => {
+    let value: unknown;
+    try {
+      value = read(answer);
+    } catch (error) {
+      const [why] = messageOf(error).split("\n");
+      throw new Error(`${JSON.stringify(text)} cannot be found in the answer: ${why}`); // a cause would repeat the reason
+    }
+    const converted = convert(value);
+    if (converted !== undefined) return converted;
+    throw new Error(`${JSON.stringify(text)} gives ${stringifyExactJson(value)}, not ${expected}`);
+  };
+}
+
+export const compileCondition = (text: string): Reading<boolean> =>
+  compileAs(text, ["bool"], "a bool", (value) => (typeof value === "boolean" ? value : undefined));
+
+export const compileValue = (text: string, language = answerLanguage): Reading<string> =>
+  compileAs(text, ["string"], "a string", (value) => (typeof value === "string" ? value : undefined), language);
+
+/** Compiles an expression for a height: a number, a decimal string, or a hex string with 0x. */
+export const compileHeight = (text: string): Reading<number> =>
+  compileAs(text, ["string", "int"], "a height", (value) => {
+    const height = /^(\d+|0x[\da-f]+)$/i.test(String(value)) && typeof value !== "object" ? Number(value) : Number.NaN;
+    return Number.isSafeInteger(height) ? height : undefined;
+  });
+
+/** Compiles an expression for a list of strings. Some chains return null for an empty list. */
+export const compileList = (text: string): Reading<readonly string[]> =>
+  compileAs(text, ["list"], "a list of strings", (value) =>
+    value === null ? [] : Array.isArray(value) && value.every((one) => typeof one === "string") ? value : undefined,
+  );
+
+/** Compiles the expression for the id of a transaction. Without an answer, it can use only the key and the value. */
+export function compileTransaction(text: string): (values: Variables, answer: Answer | undefined) => string {
+  const read = compileValue(text, transactionLanguage);
+  return (values, answer) => read(Object.assign(answer === undefined ? {} : variablesOf(answer), values));
+}
+
+/** Compiles an expression for the id of a member: a string, an integer of any size, or null for no member. */
+export const compileId = (text: string): Reading<string | null> =>
+  compileAs(text, ["string"], "a string or an integer", (value) => {
+    if (value === null || typeof value === "string") return value;
+    return typeof value === "bigint" || Number.isSafeInteger(value) ? String(value) : undefined;
+  });
+
+/** Why an answer is a failure, as a code and for people. */
+interface Refusal {
+  readonly code: string;
+  readonly problem: string;
+  /** Every member would give this answer. */
+  readonly isFinal?: boolean;
+}
+
+/** The value that an operation has read, null if there is none; or its failure. */
+export type Meaning = { readonly found?: string | null } | Refusal;
+
+/** Compiles how an operation interprets its answers. */
+export function compileMeaning({ ok, absent, reads, json }: Operation): (answer: Answer) => Meaning {
+  const isOk = ok === undefined ? undefined : compileCondition(ok);
+  const isAbsent = absent === undefined ? undefined : compileCondition(absent);
+  const valueIn = reads === undefined ? undefined : compileValue(reads);
+  const calls = rpcCallsIn(json);
+
+  /** Without `ok`, an error in the body is a failure, unless `absent` says that it stands for a key without a value. */
+  const rpcRefusal = (variables: Variables): Refusal | undefined => {
+    if (calls === 0 && !String(variables.body).includes('"error')) return undefined;
+    const error = rpcErrorIn(variables.json);
+    if (error === undefined) {
+      const responses = calls === 0 ? 0 : rpcResponsesIn(variables.json);
+      if (responses >= calls) return undefined;
+      throw new Error(`the answer has ${responses} of ${calls} JSON-RPC responses`);
+    }
+    if (!error.isInvalidRequest && isAbsent?.(variables)) return undefined;
+    return { code: error.code, problem: error.message, isFinal: error.isInvalidRequest };
+  };
+
+  const interpret = (answer: Answer): Meaning => {
+    const { status } = answer;
+    const variables = variablesOf(answer);
+    try {
+      const isMissing = valueIn !== undefined && status === 404;
+      if (!(isOk?.(variables) ?? (status < 300 || isMissing))) {
+        const reason = rpcErrorIn(variables.json)?.message ?? errorMessageOf(variables.json);
+        const rule = ok !== undefined && status < 300 ? `${ok} is false` : statusText(answer);
+        const problem = reason === "" ? rule : status < 300 ? `${reason} (${rule})` : `${rule}: ${reason}`;
+        return { code: `http_${status}`, problem };
+      }
+      const refusal = isOk === undefined && !isMissing ? rpcRefusal(variables) : undefined;
+      if (refusal !== undefined || valueIn === undefined) return refusal ?? {};
+      return { found: (isAbsent?.(variables) ?? isMissing) ? null : valueIn(variables) };
+    } catch (error) {
+      const reason = rpcErrorIn(variables.json)?.message ?? (status < 300 ? undefined : statusText(answer));
+      const problem = reason === undefined ? messageOf(error) : `${reason} (${messageOf(error)})`;
+      return { code: "unexpected_answer", problem, isFinal: true };
+    }
+  };
+
+  // The retry decision and the outcome both ask about the same answer.
+  let last: { readonly answer: Answer; readonly meaning: Meaning } | undefined;
+  return (answer) => {
+    if (last?.answer !== answer) last = { answer, meaning: interpret(answer) };
+    return last.meaning;
+  };
+}
+
+export const isRedirect = ({ status }: Answer): boolean => [301, 302, 303, 307, 308].includes(status);
+
+/** `status 500`, or `status 307, a redirect to http://member-1/kv/a`. */
+export const statusText = (answer: Answer): string =>
+  `status ${answer.status}${isRedirect(answer) ? `, a redirect${answer.location ? ` to ${answer.location}` : ""}` : ""}`;

@@ -1,0 +1,59 @@
+import { Agent, request } from "undici";
+import type { z } from "zod";
+import type { Language } from "../../schema/expressions/templates.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
+import type { CustomRequest } from "../../schema/systems/custom-connector.ts";
+import { portOf } from "../../schema/systems/custom-pods.ts";
+import type { Request } from "../../schema/systems/custom-requests.ts";
+import type { Answer } from "../core/exchange.ts";
+import { connectWithin } from "../core/http-connection.ts";
+import type { clientSchema } from "./parameters.ts";
+import { atPort, compileRequest } from "./requests.ts";
+import { CalledMember, loadOwnConnector } from "./user-connector.ts";
+
+/** Asks a member once, in the network's own language. It throws an Error when there is no answer within its time. */
+export type AskOnce = (endpoint: Endpoint, values: Omit<CustomRequest, "signal">) => Promise<Answer>;
+
+/** Compiles a request that is sent to one member once, outside the load. */
+export function compileAskOnce(
+  asked: Request,
+  { ports, connector }: Pick<z.output<typeof clientSchema>, "ports" | "connector">,
+  limitMs: number,
+  language?: Language,
+): AskOnce {
+  const port = portOf(ports, asked.port);
+  const { call } = asked;
+  if (call !== undefined && connector !== undefined) {
+    const members = new Map<string, CalledMember>();
+    return async (endpoint, values) => {
+      const member = members.get(endpoint.pod) ?? new CalledMember(endpoint, port, await loadOwnConnector(connector));
+      members.set(endpoint.pod, member);
+      return await member.ask(call, values, AbortSignal.timeout(limitMs));
+    };
+  }
+  const makeRequest = compileRequest(asked, language);
+  const dispatcher = new Agent({ connections: 4, pipelining: 1, connect: connectWithin(limitMs) });
+  return async (endpoint, values) => {
+    const { method, path, headers = {}, body } = makeRequest({ ...values, height: BigInt(values.height ?? 0) });
+    // AbortSignal.timeout would create an error for every request, also after its answer.
+    const late = new AbortController();
+    const timer = setTimeout(
+      () => late.abort(new DOMException(`no answer within ${limitMs} ms`, "TimeoutError")),
+      limitMs,
+    );
+    try {
+      const answer = await request(new URL(path, atPort(endpoint, port)), {
+        method,
+        headers,
+        ...(typeof body === "function" ? { body: body() } : {}),
+        dispatcher,
+        signal: late.signal,
+      });
+      const { location } = answer.headers;
+      const redirect = typeof location === "string" && { location };
+      return { kind: "answer", status: answer.statusCode, body: await answer.body.text(), ...redirect };
+    } finally {
+      clearTimeout(timer);
+    }
+  };
+}
