@@ -66,7 +66,27 @@ export class Members {
   }
 
   /** Sends a request to one member after the other, until one can serve it or the time is up. */
-  async ask(request: MemberRequest, remainingMs: () => number): Promise<Asked> {
+  request(request: MemberRequest, remainingMs: () => number): Promise<Asked> {
+    return this.#request(request, remainingMs);
+  }
+
+  /** Sends a request only to the member with this ordinal. */
+  requestMember(ordinal: number, request: MemberRequest, limitMs: number): Promise<Attempt> {
+    return this.#requestMember(ordinal, request, limitMs);
+  }
+
+  // The aliases call the private methods, because a user's subclass may define its own `request` that calls `ask`.
+  /** @deprecated Use {@link request}. */
+  ask(request: MemberRequest, remainingMs: () => number): Promise<Asked> {
+    return this.#request(request, remainingMs);
+  }
+
+  /** @deprecated Use {@link requestMember}. */
+  askOnly(ordinal: number, request: MemberRequest, limitMs: number): Promise<Attempt> {
+    return this.#requestMember(ordinal, request, limitMs);
+  }
+
+  async #request(request: MemberRequest, remainingMs: () => number): Promise<Asked> {
     this.#allow();
     const member = this.#next() ?? (await this.#wait(remainingMs));
     if (member === undefined) {
@@ -75,8 +95,7 @@ export class Members {
     return await this.#askInTurn(member, { request, declined: new Set(), attempts: 0, lingering: false }, remainingMs);
   }
 
-  /** Asks one member and no other, by its ordinal. */
-  async askOnly(ordinal: number, request: MemberRequest, limitMs: number): Promise<Attempt> {
+  async #requestMember(ordinal: number, request: MemberRequest, limitMs: number): Promise<Attempt> {
     const member = this.#clients.find(({ endpoint }) => endpoint.ordinal === ordinal);
     if (member === undefined) throw new RangeError(`there is no member ${ordinal}`);
     return member.problem ?? (await member.attempt(request, limitMs));

@@ -142,10 +142,10 @@ function overHttp(operation: Operation, meaningOf: MeaningOf, members: Members):
     const request = makeRequest(values);
     const sent = { ...request, ...retries, headers: { ...headers, ...request.headers } };
     if (only !== undefined) {
-      const attempt = await members.askOnly(only, sent, remainingMs());
+      const attempt = await members.requestMember(only, sent, remainingMs());
       return { attempt, endpoint: only, attempts: 1, lingering: false };
     }
-    const { attempt, member, attempts, lingering, earlier, tookMs = 0 } = await members.ask(sent, remainingMs);
+    const { attempt, member, attempts, lingering, earlier, tookMs = 0 } = await members.request(sent, remainingMs);
     if (attempt.kind === "answer" && isSuccess(attempt)) pace.succeeded(tookMs);
     return { attempt, endpoint: member.endpoint.ordinal, attempts, lingering, earlier };
   };

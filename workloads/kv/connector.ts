@@ -72,7 +72,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
       get_local: { method: "GET", path: "/kv/{key}?local=true" },
     },
     readBackAt: async (key, member) => {
-      const attempt = await members.askOnly(member, { method: "GET", path: pathOf(key) }, readBackLimitMs);
+      const attempt = await members.requestMember(member, { method: "GET", path: pathOf(key) }, readBackLimitMs);
       if (attempt.kind === "answer" && (attempt.status === 200 || attempt.status === 404)) return foundIn(attempt);
       throw new Error(`${attempt.kind === "failure" ? attempt.code : errorCodeOf(attempt)} at member ${member}`);
     },
@@ -90,7 +90,7 @@ function membersOf({ endpoints, seed }: RunSpec, worker: number, valueBytes: num
 }
 
 const ask = (members: Members, request: MemberRequest, { headers, remainingMs }: OperationContext): Promise<Asked> =>
-  members.ask({ ...request, headers }, remainingMs);
+  members.request({ ...request, headers }, remainingMs);
 
 /** @param value Null for a delete. */
 function writeOutcome(chosen: ChosenKey, value: string | null, asked: Asked): Outcome {

@@ -10,7 +10,7 @@ export const connect: ConnectorModule["connect"] = async ({ endpoints }) => {
       say: async ({ sequence, headers, remainingMs }) => {
         const body = `word ${sequence}`;
         const request = { method: "POST", path: "/say", headers, body } as const;
-        const { attempt, member, attempts } = await members.ask(request, remainingMs);
+        const { attempt, member, attempts } = await members.request(request, remainingMs);
         const how = { endpoint: member.endpoint.ordinal, attempts };
         if (attempt.kind === "failure") return { ok: false, code: attempt.code, ...how };
         if (attempt.status !== 200) return { ok: false, code: `http_${attempt.status}`, ...how };
