@@ -100,7 +100,7 @@ async function checkStudy(
   session: Session,
 ): Promise<FileResult> {
   const found = join(options.results, "found");
-  const { record } = await runOrResume(study, file, { ...options, found, anew: true, destroy: true }, session);
+  const { record } = await runOrResume(study, file, { ...options, found, restart: true, destroy: true }, session);
   return {
     file,
     verdict: studyOutcome(record),

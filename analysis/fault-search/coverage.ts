@@ -45,7 +45,7 @@ export function triedPairs({ runs }: Pick<StudyRecord, "runs">): ReadonlyMap<str
 }
 
 const actedIn = (seen: Seen | undefined) =>
-  seen !== undefined && (seen.tells || seen.broken.length > 0) ? seen.faults.filter(tookEffect) : [];
+  seen !== undefined && (seen.conclusive || seen.broken.length > 0) ? seen.faults.filter(tookEffect) : [];
 
 /**
  * Returns the upper 95 % bound of the share of runs that fail, if none of `runs` did. A run is one trial, because its faults share the

@@ -102,11 +102,11 @@ function countAttempt(tried: Map<string, number>, before: FaultChoice | undefine
 function triedSteps({ runs }: Pick<Experience, "runs">): Map<string, number> {
   const tried = new Map<string, number>();
   const missed = new Set<string>();
-  for (const { schedule, seen } of runs.filter(({ seen }) => seen.tells || seen.broken.length > 0)) {
+  for (const { schedule, seen } of runs.filter(({ seen }) => seen.conclusive || seen.broken.length > 0)) {
     schedule.faults.forEach((fault, index) => {
       const { name } = fault.choice;
       const isMissed = seen.faults[index]?.atMs === null;
-      if (isMissed && !seen.tells) return;
+      if (isMissed && !seen.conclusive) return;
       countAttempt(tried, schedule.faults[index - 1]?.choice, fault);
       if (!isMissed || missed.has(name)) return;
       missed.add(name);

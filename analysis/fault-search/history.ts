@@ -92,7 +92,7 @@ export const isSame = (one: Schedule, other: Schedule): boolean =>
   one === other || scheduleText(one) === scheduleText(other);
 
 /** A schedule holds only where all of its faults acted. */
-const tellsAll = ({ seen }: Tried): boolean => seen.tells && seen.faults.every(tookEffect);
+const tellsAll = ({ seen }: Tried): boolean => seen.conclusive && seen.faults.every(tookEffect);
 
 export const breaks = ({ seen }: Pick<Tried, "seen">, what: string): boolean =>
   seen.broken.some((broken) => broken.what === what);

@@ -20,7 +20,7 @@ const beforeCrashMs = 10_000;
 
 /** Derives the findings of a run from the results that decided its verdict, and lists what its faults did. */
 export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">): Seen {
-  if (whole === null) return { tells: false, broken: [], faults: [] };
+  if (whole === null) return { conclusive: false, broken: [], faults: [] };
   const since = (atMs: number | null): number | null => (atMs === null ? null : Math.round(atMs - whole.measureFromMs));
   const isComplete = whole.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));
   const broken = [...violations(summary), ...crashes(summary, whole), ...(isComplete ? missed(summary) : [])];
@@ -29,7 +29,7 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">):
   const isValid = summary.reasons.every(({ check }) => faultChecks.includes(check));
   const notChecked = summary.properties?.filter(({ state }) => state === "not-checked").map(({ name }) => name) ?? [];
   return {
-    tells: isComplete && isValid && !isUnexplained && summary.properties?.every(isDecided) === true,
+    conclusive: isComplete && isValid && !isUnexplained && summary.properties?.every(isDecided) === true,
     broken,
     ...(notChecked.length > 0 && { notChecked }),
     faults: summary.faults.map((fault) => ({

@@ -1,3 +1,4 @@
+import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
@@ -6,14 +7,17 @@ import { ruledOutText, triedFaults, triedPairs } from "./coverage.ts";
 export const confidenceText = "Failure rates are ruled out with 95 % confidence; each run is one trial.";
 
 /** `lost-writes` becomes `Lost writes`. */
-export const wordsOf = (what: string): string => (what.charAt(0).toUpperCase() + what.slice(1)).replaceAll("-", " ");
+export function wordsOf(what: string): string {
+  const name = violationName(what);
+  return (name.charAt(0).toUpperCase() + name.slice(1)).replaceAll("-", " ");
+}
 
 /** The result of a search for faults in a sentence. */
 export function searchLead(record: StudyRecord): string {
   const { found = [], runs } = record;
   const tried = triedFaults(record);
   const acted = tried.reduce((sum, fault) => sum + fault.acted, 0);
-  const inconclusive = runs.filter(({ seen }) => seen?.tells !== true && (seen?.broken.length ?? 0) === 0).length;
+  const inconclusive = runs.filter(({ seen }) => seen?.conclusive !== true && (seen?.broken.length ?? 0) === 0).length;
   const invalid = inconclusive === 0 ? "" : `; ${inconclusive} inconclusive`;
   const effort = `${plural(acted, "fault")} in ${plural(runs.length, "run")}${invalid}`;
   if (found.length > 0) return `${found.map(({ what }) => wordsOf(what)).join(", ")}: ${effort}.`;
@@ -27,7 +31,7 @@ export function searchLead(record: StudyRecord): string {
 
 /** Explains why a run without a finding is no evidence for the network. */
 export function inconclusiveText({ seen, against, objectives }: StudyRun): string {
-  if (seen?.tells === true) return seen.faults.length === 0 ? "held without faults" : "no fault took effect";
+  if (seen?.conclusive === true) return seen.faults.length === 0 ? "held without faults" : "no fault took effect";
   const missed = objectives.filter(({ met }) => !met).map(({ metric }) => `${metric} missed`);
   const unchecked = seen?.notChecked?.map((name) => `${name} not checked`) ?? [];
   return `inconclusive (${[...against, ...missed, ...unchecked].join(", ") || "incomplete evidence"})`;

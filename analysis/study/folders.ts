@@ -1,7 +1,7 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { InputError, messageOf } from "../../schema/errors.ts";
-import { type StudyRecord, studyRecordSchema } from "../../schema/study/record.ts";
+import { type StudyRecord, studyJson, studyRecordSchema } from "../../schema/study/record.ts";
 import { experimentNames, foldersIn, studiesFolder } from "../results/run-folders.ts";
 import { writeAtomically } from "../write-atomically.ts";
 
@@ -21,7 +21,8 @@ export const pathToRuns = "../../../";
 /** Writes `study.json` in one step: whatever ends the command, the study goes on from there. */
 export async function writeStudy(folder: string, record: StudyRecord): Promise<void> {
   await mkdir(folder, { recursive: true });
-  await writeAtomically(join(folder, recordFile), `${JSON.stringify(studyRecordSchema.parse(record), null, 1)}\n`);
+  const json = studyJson(studyRecordSchema.parse(record));
+  await writeAtomically(join(folder, recordFile), `${JSON.stringify(json, null, 1)}\n`);
 }
 
 /** @throws InputError when it is damaged, or of another version */

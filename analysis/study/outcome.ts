@@ -1,4 +1,5 @@
 import type { Verdict } from "../../schema/results/summary.ts";
+import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
 import { type SearchRange, searchRange } from "../../schema/study/quantities.ts";
 import {
@@ -121,7 +122,7 @@ function twinSentences({ runs }: StudyRecord): string[] {
   return [...groups].map(([twins, own]) => {
     const kinds = own.flatMap(({ violations }) => violations);
     const counts = [...Map.groupBy(kinds, String)].map(
-      ([kind, { length }]) => `${kind.replaceAll("-", " ")} in ${length} of`,
+      ([kind, { length }]) => `${violationName(kind).replaceAll("-", " ")} in ${length} of`,
     );
     const total = plural(own.length, "run");
     return `${twins}: ${(counts.length > 0 ? counts : ["no violation in"]).map((text) => `${text} ${total}`).join(", ")}.`;

@@ -1,8 +1,9 @@
 import { relative } from "node:path";
-import { InvalidArgumentError } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import { studyOutcome, studyText } from "../../analysis/study/outcome.ts";
 import { exitCodes, formatProblem } from "../../schema/errors.ts";
 import { loadStudy } from "../../schema/study/load.ts";
+import { studyJson } from "../../schema/study/record.ts";
 import { parseDuration } from "../../schema/units.ts";
 import { runOrResume, type StudyOptions } from "../studies/run-or-resume.ts";
 import { openInBrowser } from "../terminal/browser.ts";
@@ -18,7 +19,8 @@ export const command = targetCommand()
   .option(...setOption)
   .option("-o, --results <folder>", "results folder", "results")
   .option("--found <folder>", "output folder for experiments that reproduce the findings of a fault search", "found")
-  .option("--anew", "start from scratch instead of resuming an interrupted study")
+  .option("--restart", "start from scratch instead of resuming an interrupted study")
+  .addOption(new Option("--anew", "former name of --restart").implies({ restart: true }).hideHelp())
   .option("--budget <duration>", "time limit; the most informative runs go first, such as 20m", duration)
   .option("--destroy", "destroy the stack afterwards, unless it was already deployed")
   .option("--open", "open the page in the browser")
@@ -28,7 +30,11 @@ export const command = targetCommand()
     for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
     const { record, page } = await runOrResume(study, file, options, session);
     const outcome = studyOutcome(record);
-    session.console.result(`${studyText(record)}\n\n${relative(process.cwd(), page)}`, { outcome, page, ...record });
+    session.console.result(`${studyText(record)}\n\n${relative(process.cwd(), page)}`, {
+      outcome,
+      page,
+      ...studyJson(record),
+    });
     process.exitCode = exitCodes[outcome];
     if (options.open === true) openInBrowser(page, session.console);
   });

@@ -8,6 +8,7 @@ import { type Frame, faultsText, settingsOf, writtenFault } from "../../analysis
 import { FaultSearch } from "../../analysis/fault-search/search.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
 import type { Experiment } from "../../schema/experiment.ts";
+import { violationName } from "../../schema/results/violation-names.ts";
 import { allows, recoveryWaitMs } from "../../schema/study/fault-choices.ts";
 import { defaultRecoverMs } from "../../schema/study/fault-search.ts";
 import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
@@ -48,7 +49,7 @@ export function searchOf({ break: range, seed, base }: FaultStudy, { runs }: Pic
 const madeOf = ({ run, seen, tookMs }: StudyRun) => ({
   run,
   tookMs,
-  seen: seen ?? { tells: false, broken: [], faults: [] },
+  seen: seen ?? { conclusive: false, broken: [], faults: [] },
 });
 
 interface SearchSurroundings extends StudySurroundings {
@@ -82,11 +83,15 @@ export async function runSearch(
     const leftMs = Math.max(0, study.break.for - search.experience.spentMs);
     const last = search.experience.runs.at(-1);
     const isUsable =
-      last?.seen.tells === true && last.seen.broken.length === 0 && last.schedule.members === next.members;
+      last?.seen.conclusive === true && last.seen.broken.length === 0 && last.schedule.members === next.members;
     const text = `${formatSeconds(leftMs / 1000)} left: ${faultsText(next)}`;
     search.add(madeOf(await runs.make(settingsOf(next, frame), text, last !== undefined && !isUsable)));
     const found: Found[] = [];
-    for (const finding of search.findings.values()) found.push(await write(finding, study, frame, { folder, file }));
+    for (const finding of search.findings.values()) {
+      // A user's checker may report a kind with the name of a renamed one. That kind keeps its file.
+      const name = search.findings.has(violationName(finding.what)) ? finding.what : violationName(finding.what);
+      found.push(await write(finding, study, frame, { folder, name, file }));
+    }
     await runs.keep({ found });
   }
   return runs.record;
@@ -96,13 +101,16 @@ async function write(
   { what, text, run, schedule, counted }: Finding,
   study: FaultStudy,
   frame: Frame,
-  { folder, file }: { readonly folder: string; readonly file: string },
+  { folder, name, file }: { readonly folder: string; readonly name: string; readonly file: string },
 ): Promise<Found> {
   const objectives = objectivesFor(what, study.base.experiment);
   const { source } = await study.experimentWith({ ...settingsOf(schedule, frame), objectives });
   const found = { what, text, run, faults: faultsText(schedule), broke: counted.broke, of: counted.of };
-  const path = join(folder, `${what}.yaml`);
+  const path = join(folder, `${name}.yaml`);
   await mkdir(folder, { recursive: true });
-  await writeAtomically(path, foundFile(source, found, file));
+  const content = foundFile(source, found, file);
+  await writeAtomically(path, content);
+  // Existing scripts read the file of a renamed kind under its former name.
+  if (name !== what) await writeAtomically(join(folder, `${what}.yaml`), content);
   return { ...found, file: path };
 }

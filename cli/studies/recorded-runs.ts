@@ -1,5 +1,6 @@
 import { inconclusiveText } from "../../analysis/fault-search/text.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import { failuresOf, type Settings, type StudyRecord, type StudyRun, settingsText } from "../../schema/study/record.ts";
@@ -82,7 +83,7 @@ export class RecordedRuns {
 
 function resultText(made: StudyRun): string {
   const { run, verdict, against, seen } = made;
-  const broken = seen?.broken.map(({ what }) => what.replaceAll("-", " "));
+  const broken = seen?.broken.map(({ what }) => violationName(what).replaceAll("-", " "));
   if (broken !== undefined && broken.length > 0) return `${run} broke it: ${broken.join(", ")}`;
   if (seen !== undefined) return `${run} ${survived(seen) ? "held" : inconclusiveText(made)}`;
   const why = verdict === "invalid" ? against : failuresOf(made);

@@ -7,7 +7,7 @@ import type { ResultsOptions, Session } from "../terminal/session.ts";
 
 export interface StudyOptions extends ResultsOptions {
   readonly found: string;
-  readonly anew?: boolean;
+  readonly restart?: boolean;
   readonly budget?: number;
   readonly destroy?: boolean;
 }
@@ -56,9 +56,9 @@ export async function runOrResume(
 async function unfinished(
   { name, digest, base }: LoadedStudy,
   results: string,
-  { anew }: StudyOptions,
+  { restart }: StudyOptions,
 ): Promise<StudyRecord | undefined> {
-  const folder = anew === true ? undefined : await findStudy(results, `${base.experiment.name}/${name}`);
+  const folder = restart === true ? undefined : await findStudy(results, `${base.experiment.name}/${name}`);
   const record = folder === undefined ? undefined : await readStudy(folder);
   return record?.digest === digest ? record : undefined;
 }

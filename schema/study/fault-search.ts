@@ -62,7 +62,7 @@ const actedSchema = z.strictObject({
 /** The result of one run, as a search for faults uses it. */
 export const seenSchema = z.strictObject({
   /** False if the run is inconclusive, for example because a property is unknown. The findings in `broken` count in any case. */
-  tells: z.boolean(),
+  conclusive: z.boolean(),
   broken: z.array(brokenSchema),
   /** The properties that are waived, or that the experiment cannot show. */
   notChecked: z.array(z.string()).optional(),
@@ -75,4 +75,4 @@ export const tookEffect = ({ atMs, isUnproved }: Seen["faults"][number]): boolea
 
 /** Returns true if a run is evidence for the network: it is conclusive, has no finding, and a fault took effect in it. */
 export const survived = (seen: Seen | undefined): boolean =>
-  seen?.tells === true && seen.broken.length === 0 && seen.faults.some(tookEffect);
+  seen?.conclusive === true && seen.broken.length === 0 && seen.faults.some(tookEffect);

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { runRecordSchema } from "../results/comparison.ts";
 import { objectiveResultSchema, verdicts } from "../results/summary.ts";
+import { violationName } from "../results/violation-names.ts";
 import { seenSchema } from "./fault-search.ts";
 
 /** Version of study.json; fields are only ever added to it. */
@@ -9,6 +10,13 @@ export const studyRecordVersion = "orrery/study-record/v1";
 /** Fields of the experiment that vary, by path, with the value that one run has there. */
 const settingsSchema = z.record(z.string(), z.string());
 export type Settings = z.output<typeof settingsSchema>;
+
+/** Reads `tells`, the former name of `conclusive`. */
+function withoutFormerName(stored: unknown): unknown {
+  if (typeof stored !== "object" || stored === null || !("tells" in stored)) return stored;
+  const { tells, ...others } = stored;
+  return { conclusive: tells, ...others };
+}
 
 const studyRunSchema = z.strictObject({
   run: z.string(),
@@ -26,7 +34,7 @@ const studyRunSchema = z.strictObject({
   /** The number of twins and their share of the voting weight, if the network had any. */
   twins: z.strictObject({ count: z.int(), share: z.number() }).optional(),
   /** There for runs of a search for faults. */
-  seen: seenSchema.optional(),
+  seen: z.preprocess(withoutFormerName, seenSchema).optional(),
   /** All that comparisons need, so that run folders may go. */
   record: runRecordSchema,
 });
@@ -36,7 +44,7 @@ export type StudyRun = z.output<typeof studyRunSchema>;
 export function failuresOf({ objectives, violations = [] }: Pick<StudyRun, "objectives" | "violations">): string[] {
   const unmet = objectives.filter(({ met }) => !met).map(({ metric }) => metric);
   // The kind lost-writes, for example, only repeats the metric lost_writes.
-  return [...unmet, ...violations.filter((kind) => !unmet.includes(kind.replaceAll("-", "_")))];
+  return [...unmet, ...violations.map(violationName).filter((kind) => !unmet.includes(kind.replaceAll("-", "_")))];
 }
 
 const foundSchema = z.strictObject({
@@ -79,6 +87,12 @@ export const studyRecordSchema = z.strictObject({
   current: z.strictObject({ run: z.string(), settings: settingsSchema, begun: z.iso.datetime() }).nullable(),
 });
 export type StudyRecord = z.output<typeof studyRecordSchema>;
+
+/** Returns a record as `study.json` and `--json` contain it. Existing scripts read `conclusive` under the name `tells`. */
+export const studyJson = (record: StudyRecord) => ({
+  ...record,
+  runs: record.runs.map((run) => (run.seen ? { ...run, seen: { ...run.seen, tells: run.seen.conclusive } } : run)),
+});
 
 /** Every combination of values, the last field changing fastest; one without settings where nothing varies. */
 export const combinationsOf = (vary: Readonly<Record<string, readonly string[]>>): Settings[] =>

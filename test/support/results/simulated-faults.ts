@@ -36,15 +36,15 @@ export class SimulatedFaults {
     const happened = faults.flatMap((fault) =>
       Array.from({ length: repeat.times }, (_, turn) => this.#happen(fault, turn * repeat.everyMs)),
     );
-    const tells = !this.#isBusy(this.runs);
+    const conclusive = !this.#isBusy(this.runs);
     this.runs += 1;
     const inOrder = happened.toSorted((a, b) => a.atMs - b.atMs);
     const broken = Object.entries(this.#weaknesses).flatMap(([what, weakness]) => {
-      const atMs = tells ? weakness(inOrder, this.#random) : undefined;
+      const atMs = conclusive ? weakness(inOrder, this.#random) : undefined;
       return atMs === undefined ? [] : { what, atMs, text: `${what} at ${atMs}` };
     });
     const seen: Seen = {
-      tells,
+      conclusive,
       broken,
       faults: happened.map(({ name, kind, ...times }) => ({ kind, whom: name, ...times })),
     };

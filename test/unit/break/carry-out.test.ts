@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { readStudy, writeStudy } from "../../../analysis/study/folders.ts";
 import { runSearch, searchesFaults } from "../../../cli/studies/fault-search.ts";
 import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
 import { isComplete, newRecord } from "../../../cli/studies/study.ts";
@@ -33,7 +34,7 @@ function make({ run, settings, loaded }: StudyStep, what = "lost-writes"): Study
     (fault) => "links" in fault && JSON.stringify(fault.links).includes('"isolate":{"role":"leader"'),
   );
   const seen: Seen = {
-    tells: true,
+    conclusive: true,
     broken: cut === undefined ? [] : [{ what, atMs: cut.at, text: "3 were lost" }],
     faults: faults.map(({ kind, at }) => ({ kind, whom: "", atMs: at, backMs: at + 3_000, leaderMs: null })),
   };
@@ -92,6 +93,30 @@ test("runs and found files have the search's time to recover, and enough load to
   const { experiment } = parseExperiment(text, "found/no-recovery.yaml");
   expect(experiment).toMatchObject({ recover: 15_000, objectives: [], faults: [{ at: 3_000, for: 3_000 }] });
   expect(experiment.workload.phases.measure).toBeGreaterThan(6_000 + 15_000);
+});
+
+test.each([
+  ["old-values", "stale-reads", "Stale reads"],
+  ["different-data", "missing-writes", "Missing writes"],
+])("a stored search that found %s resumes, and writes the file under both names", async (id, name, words) => {
+  const runner: StudyRunner = { make: async (step) => make(step, id), takeUp: async () => undefined };
+  const complete = await carryOut(newRecord(study, new Date(0)), runner, clock());
+  const runs = complete.runs.slice(0, -2);
+  const stored = JSON.stringify({ ...complete, runs }).replaceAll('"conclusive":', '"tells":');
+  await writeFile(join(folder, "study.json"), stored);
+  await rm(join(folder, "found"), { recursive: true });
+
+  const resumed = await carryOut(await readStudy(folder), runner, clock());
+  expect(madeIn(resumed)).toEqual(madeIn(complete));
+  expect(resumed.found).toMatchObject([{ what: id, file: join(folder, `found/${name}.yaml`) }]);
+  const text = await readFile(join(folder, `found/${name}.yaml`), "utf8");
+  expect(text).toContain(`# ${words} in 8 of 8 runs`);
+  expect(await readFile(join(folder, `found/${id}.yaml`), "utf8")).toBe(text);
+
+  await writeStudy(folder, resumed);
+  const written = JSON.parse(await readFile(join(folder, "study.json"), "utf8"));
+  expect(written.runs[0].seen).toMatchObject({ conclusive: true, tells: true });
+  expect(await readStudy(folder)).toEqual(resumed);
 });
 
 test("a search that is killed again and again makes the same runs", async () => {

@@ -60,7 +60,7 @@ test("nothing found says what was tried, and what that rules out", async () => {
 });
 
 test("runs that tell nothing rule nothing out", async () => {
-  const { record: untold } = await searched(3, [], { tells: false });
+  const { record: untold } = await searched(3, [], { conclusive: false });
   expect(studyOutcome(untold)).toBe("invalid");
   expect(studyText(untold)).toContain("kill 1 × leader: injected 0 times; ruled out: nothing");
 });

@@ -119,7 +119,7 @@ test("runs of a busy machine say nothing, and their faults are tried again", () 
   const cut: Weakness = (faults) => faults.find(({ name }) => name === "partition leader")?.atMs;
   const found = search(new SimulatedFaults({ "no-recovery": cut }, 2, isBusy), planFor(2, 20));
   const { runs } = found.experience;
-  expect(runs.slice(0, 3).every(({ seen }) => !seen.tells && seen.broken.length === 0)).toBe(true);
+  expect(runs.slice(0, 3).every(({ seen }) => !seen.conclusive && seen.broken.length === 0)).toBe(true);
   expect(found.findings.get("no-recovery")?.counted.untold).toBe(0);
 });
 

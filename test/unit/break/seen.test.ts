@@ -21,15 +21,15 @@ const busy = supply({ nodeBusy: 1 });
 
 test("a network that serves again has not broken, however slow it was meanwhile", async () => {
   const outage = { fromMs: 4_000, forMs: 3_000, manner: "hung" } as const;
-  const { tells, broken, faults } = await seen({ outage });
-  expect([tells, broken]).toEqual([true, []]);
+  const { conclusive, broken, faults } = await seen({ outage });
+  expect([conclusive, broken]).toEqual([true, []]);
   expect(faults).toMatchObject([{ kind: "kill", whom: "1 × leader", atMs: expect.any(Number) }]);
 });
 
 test("one that does not serve again has, unless nobody had the CPU for it, or the run ended too soon to say", async () => {
   expect(await brokenIn(dead)).toEqual(["no-recovery"]);
-  expect(await seen({ ...dead, editWorker: busy })).toMatchObject({ tells: false, broken: [] });
-  expect(await seen({ ...dead, measureMs: 9_000 })).toMatchObject({ tells: false, broken: [] });
+  expect(await seen({ ...dead, editWorker: busy })).toMatchObject({ conclusive: false, broken: [] });
+  expect(await seen({ ...dead, measureMs: 9_000 })).toMatchObject({ conclusive: false, broken: [] });
 });
 
 test("a run that ended early does not miss objectives on the load that it never had", async () => {
@@ -39,15 +39,15 @@ test("a run that ended early does not miss objectives on the load that it never 
     result: { ...one.result, phases: one.result.phases.slice(0, 2) },
   }));
   expect(seenIn({ summary, whole }).broken).toHaveLength(1);
-  expect(seenIn({ summary, whole: { ...whole, workers } as never })).toMatchObject({ tells: false, broken: [] });
+  expect(seenIn({ summary, whole: { ...whole, workers } as never })).toMatchObject({ conclusive: false, broken: [] });
 });
 
 test("a run with an unknown property is inconclusive, and one with a waived property names it", async () => {
   const { summary, whole } = await analysed(inSearch);
   const properties = summary.properties?.map((one) => ({ ...one, state: "unknown" as const }));
-  expect(seenIn({ summary: { ...summary, properties }, whole }).tells).toBe(false);
+  expect(seenIn({ summary: { ...summary, properties }, whole }).conclusive).toBe(false);
   const waived = await seen({ editExperiment: (written) => ({ ...written, waive: ["service"] }) });
-  expect(waived).toMatchObject({ tells: true, notChecked: expect.arrayContaining(["service"]) });
+  expect(waived).toMatchObject({ conclusive: true, notChecked: expect.arrayContaining(["service"]) });
 });
 
 test("an objective that a run with an unapplied fault missed leaves the run inconclusive", async () => {
@@ -55,9 +55,9 @@ test("an objective that a run with an unapplied fault missed leaves the run inco
     ...conductor,
     faults: conductor.faults.map((fault) => ({ ...fault, applied: false })),
   });
-  expect(await seen({ editConductor })).toMatchObject({ tells: true, faults: [{ atMs: null }] });
+  expect(await seen({ editConductor })).toMatchObject({ conclusive: true, faults: [{ atMs: null }] });
   const objectives = [{ metric: "put.rate", min: "5000/s" }];
-  expect(await seen({ editConductor, objectives })).toMatchObject({ tells: false, broken: [] });
+  expect(await seen({ editConductor, objectives })).toMatchObject({ conclusive: false, broken: [] });
 });
 
 test("a fault that a validity check doubts is not proved", async () => {
@@ -99,14 +99,14 @@ function crashingAt(...timesMs: number[]): RunOptions {
 
 test("a crash is a finding, and leaves the run inconclusive if CPU was short", async () => {
   expect(await brokenIn(crashingAt(9_000))).toEqual(["crash"]);
-  expect(await seen({ ...crashingAt(9_000), editWorker: busy })).toMatchObject({ tells: false, broken: [] });
+  expect(await seen({ ...crashingAt(9_000), editWorker: busy })).toMatchObject({ conclusive: false, broken: [] });
 });
 
 test("a crash after a CPU shortage is a finding even if an earlier one fell into the shortage", async () => {
   const twice = { ...crashingAt(6_000, 20_000), editWorker: supply({ nodeBusy: 1 }, 0, 7_000) };
   expect((await seen(twice)).broken).toMatchObject([{ what: "crash", atMs: 18_000 }]);
   const objectives = [{ metric: "restarts", max: 1 }];
-  expect(await seen({ ...twice, objectives })).toMatchObject({ tells: false, broken: [] });
+  expect(await seen({ ...twice, objectives })).toMatchObject({ conclusive: false, broken: [] });
 });
 
 test("objectives of the experiment count, in valid runs", async () => {

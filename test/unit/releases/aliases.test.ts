@@ -1,0 +1,28 @@
+import { expect, test } from "vitest";
+import { command } from "../../../cli/commands/study.ts";
+import { Members } from "../../../library/connector.ts";
+import type { MemberRequest } from "../../../workloads/core/exchange.ts";
+
+test("--anew is a hidden alias of --restart", async () => {
+  expect(command.helpInformation()).toContain("--restart");
+  expect(command.helpInformation()).not.toContain("--anew");
+  await command.action(() => undefined).parseAsync(["study.yaml", "--anew"], { from: "user" });
+  expect(command.opts()).toMatchObject({ restart: true });
+});
+
+test("Members.ask and askOnly work, also in a subclass that uses their new names for itself", async () => {
+  class UserMembers extends Members {
+    override request(request: MemberRequest, remainingMs: () => number) {
+      return this.ask(request, remainingMs);
+    }
+    override requestMember(ordinal: number, request: MemberRequest, limitMs: number) {
+      return this.askOnly(ordinal, request, limitMs);
+    }
+  }
+  const request: MemberRequest = { method: "GET", path: "/" };
+  for (const members of [new Members([], 0), new UserMembers([], 0)]) {
+    await expect(members.request(request, () => 0)).rejects.toThrow("the network has no members");
+    await expect(members.requestMember(2, request, 100)).rejects.toThrow("there is no member 2");
+    await members.close();
+  }
+});
