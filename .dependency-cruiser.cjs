@@ -1,40 +1,41 @@
-/** Imported by everything that leads to a cluster. */
+/** The paths that every cluster target may import. */
 const cluster = ["components/(cluster-target|kubernetes)", "images", "toolchain", "schema"];
 
 /**
- * The folders from the ground up, each with those it may import besides itself. All of them stand above it in this
- * list, so no import runs back.
+ * The layers from the lowest to the highest. Each folder may import itself and the listed paths, which must be in earlier layers.
  */
-const floors = {
+const layers = {
   schema: [],
   toolchain: ["schema"],
   images: ["toolchain", "schema"],
   nodes: ["schema"],
-  workloads: ["nodes/shared", "schema"],
   analysis: ["schema"],
+  "workloads/core": ["nodes/shared", "schema"],
+  checkers: ["workloads/core", "analysis", "nodes/shared", "schema"],
+  workloads: ["checkers", "nodes/shared", "schema"],
   components: ["schema"],
   targets: cluster,
   local: ["targets", ...cluster],
   minikube: ["targets", ...cluster],
   kind: ["targets", ...cluster],
   eks: ["targets", ...cluster],
-  stacks: ["targets", "components", "schema"],
-  library: ["targets", "components", "analysis", "workloads/core", "schema"],
+  stacks: ["checkers/index", "targets", "components", "schema"],
+  library: ["checkers", "targets", "components", "analysis", "workloads/core", "schema"],
   ci: ["stacks", "eks", "targets", "components", "analysis", "images", "toolchain", "schema"],
   cli: [".*"],
 };
 
-const names = Object.keys(floors);
+const names = Object.keys(layers);
 const ours = `^(${[...names, "scripts", "test"].join("|")})/`;
 
 const directions = names.map((name, height) => {
-  const above = floors[name].find((path) => names.indexOf(path.split("/")[0]) >= height);
-  if (above !== undefined) throw new Error(`${name} may import ${above}, which does not stand before it in the list`);
+  const above = layers[name].find((path) => names.findIndex((layer) => path.startsWith(layer)) >= height);
+  if (above !== undefined) throw new Error(`${name} may import ${above}, which is not in an earlier layer`);
   return {
     name: `${name}-imports-what-is-below-it`,
     severity: "error",
-    from: { path: `^${name}/`, pathNot: "^targets/registry" }, // which names every target
-    to: { path: ours, pathNot: `^(${[name, ...floors[name]].join("|")})` },
+    from: { path: `^${name}/`, pathNot: "^targets/registry" }, // The registry imports every target.
+    to: { path: ours, pathNot: `^(${[name, ...layers[name]].join("|")})` },
   };
 });
 
@@ -85,18 +86,6 @@ module.exports = {
       to: { path: "^(analysis|workloads)/|/(record|judge|read)\\.ts$", dependencyTypesNot: onDemand },
     },
     {
-      name: "checkers-import-what-they-plug-into",
-      severity: "error",
-      from: { path: "^checkers/" },
-      to: { path: ours, pathNot: "^(schema|analysis|workloads/core|nodes/shared)/" },
-    },
-    {
-      name: "no-cycles-of-types-outside-checkers",
-      severity: "error",
-      from: {},
-      to: { circular: true, viaOnly: { pathNot: "^checkers/" } },
-    },
-    {
       name: "checkers-do-not-know-each-other",
       severity: "error",
       from: { path: "^checkers/([^/]+)/" },
@@ -106,7 +95,7 @@ module.exports = {
       name: "no-cycles",
       severity: "error",
       from: {},
-      to: { circular: true, viaOnly: { dependencyTypesNot: onDemand } },
+      to: { circular: true },
     },
     { name: "resolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
   ],

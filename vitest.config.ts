@@ -19,6 +19,7 @@ export default defineConfig({
           retry: isUnit && process.env.CI !== undefined ? 1 : 0,
           sequence: { groupOrder: order },
           globalSetup: setup.map((what) => `./test/support/${what}-setup.ts`),
+          setupFiles: ["./test/support/register-checkers.ts"],
           isolate: false, // loading the project's modules for each file took a third of the time
           // Many unit tests wait for child processes, so one additional worker keeps the processors busy.
           maxWorkers: isUnit ? availableParallelism() + 1 : concurrency,

@@ -1,4 +1,4 @@
-import type { BuiltInChecker, BuiltInJudgement, BuiltInViolationKind, Violation } from "../checkers/checker.ts";
+import type { BuiltInViolationKind, RegisteredChecker } from "../schema/checkers/definition.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import type { LogLine } from "../schema/logs/member-logs.ts";
 import type { Objective } from "../schema/objectives/objectives.ts";
@@ -6,6 +6,7 @@ import type { ConductorResult } from "../schema/results/run-files.ts";
 import type { PropertyResult } from "../schema/results/summary.ts";
 import type { MetricsFile } from "../schema/results/telemetry-files.ts";
 import type { RunSpec } from "../schema/run/spec.ts";
+import type { BuiltInJudgement, Violation } from "./checkers/judgement.ts";
 import type { RunFailover } from "./metrics/failover.ts";
 import type { FaultEffect } from "./metrics/fault-effects.ts";
 import type { Halt } from "./metrics/halt.ts";
@@ -57,7 +58,7 @@ export interface WholeRun extends MeasuredRun {
 
 /** The judgement of one checker, after the objectives and waivers of the experiment were applied. */
 export interface CheckerOutcome {
-  readonly checker: Pick<BuiltInChecker, "name" | "title" | "check" | "metrics">;
+  readonly checker: Pick<RegisteredChecker, "name" | "title" | "check" | "metrics">;
   /** Its `unknown` has a doubt for every unknown property, and none for a waived one. */
   readonly judgement: BuiltInJudgement;
   readonly violations: readonly JudgedViolation[];

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { strictViolationOf } from "../checkers/index.ts";
+import { strictViolationOf } from "../schema/checkers/registry.ts";
 import { type Summary, summarySchema } from "../schema/results/summary.ts";
 
 /** The summary of a run folder, or undefined where there is none that can be read. */

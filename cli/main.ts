@@ -21,17 +21,25 @@ const program = new Command("orrery")
   .exitOverride()
   .showSuggestionAfterError();
 
+/** Registers the built-in checkers. They are imported on demand, so that `--help` starts quickly. */
+async function addCheckers(): Promise<void> {
+  const { registerBuiltInCheckers } = await import("../checkers/index.ts");
+  registerBuiltInCheckers();
+}
+
 /** Registers the systems defined in the user's project. */
 async function addSystems(): Promise<void> {
   const file = configAbove(process.cwd());
   if (file === undefined) return;
   const { loadConfig } = await import("../components/system-package.ts"); // loads slowly
+  await addCheckers();
   await loadConfig(file);
 }
 
 /** Loads only the invoked command. The others are placeholders for the help text and for suggestions. */
 async function addCommands(): Promise<void> {
   const called = process.argv.slice(2).find((argument) => verbNames.includes(argument));
+  if (called !== undefined) await addCheckers();
   for (const [heading, verbs] of Object.entries(verbGroups)) {
     program.commandsGroup(heading);
     for (const [line, description] of Object.entries(verbs)) {

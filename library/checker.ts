@@ -1,17 +1,12 @@
 /** The package `orrery/checker`: the interface for checkers of your own. All exports are stable. */
 import type { Checker } from "../checkers/checker.ts";
 
+export type { Doubt, Judgement, Violation } from "../analysis/checkers/judgement.ts";
+export type { RecordedOperation, RecordedRun } from "../analysis/checkers/recorded-run.ts";
 export { html, table } from "../analysis/report/html/markup.ts";
-export type {
-  Checker,
-  Doubt,
-  Judgement,
-  PropertyDefinition,
-  RecordedOperation,
-  RecordedRun,
-  Recorder,
-  Violation,
-} from "../checkers/checker.ts";
+export type { Checker } from "../checkers/checker.ts";
+export type { PropertyDefinition } from "../schema/checkers/definition.ts";
+export type { Recorder } from "../workloads/core/recorder.ts";
 
 /** Returns its argument. Use it to infer the type of the observations. */
 export const defineChecker = <Observations = undefined>(checker: Checker<Observations>): Checker<Observations> =>

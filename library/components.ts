@@ -1,5 +1,7 @@
 /** The package `orrery/components`: what Orrery deploys, for Pulumi programs of one's own. All exports are a promise. */
+
 import type * as k8s from "@pulumi/kubernetes";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import type { ClusterTarget } from "../components/cluster-target.ts";
 import { pulledReference } from "../targets/images.ts";
 
@@ -25,6 +27,8 @@ export { Observability } from "../components/observability/observability.ts";
 export type { ObservabilityArgs } from "../components/observability/part.ts";
 export { QuorumNetwork } from "../components/quorum/quorum.ts";
 export { Simulation, type SimulationArgs } from "../components/simulation.ts";
+
+registerBuiltInCheckers();
 
 /** Arguments of {@link clusterTarget}. */
 export interface ClusterTargetArgs {

@@ -1,7 +1,9 @@
 /** The package `orrery`: experiments as values, results as data. All that is exported here is a promise to its users. */
+
 import { resolve } from "node:path";
 import { type CompareNamedOptions, compareNamed } from "../analysis/compare/comparison-input.ts";
 import { analyseRun } from "../analysis/summary.ts";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import type { Comparison } from "../schema/results/comparison.ts";
 import type { Summary } from "../schema/results/summary.ts";
 
@@ -21,6 +23,8 @@ export type {
   CustomMember,
   CustomRequest,
 } from "../schema/systems/custom-connector.ts";
+
+registerBuiltInCheckers();
 
 /**
  * Judges the results of a run, and writes nothing.

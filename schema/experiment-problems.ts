@@ -1,7 +1,7 @@
-import { checkersOf } from "../checkers/index.ts";
 import { actionProblems, changesOfNumber } from "./actions/actions.ts";
 import { requestProblems } from "./actions/request-problems.ts";
 import { type Finding, found, orLess, orMore, toProblem } from "./advice/fixes.ts";
+import { experimentRulesOf } from "./checkers/experiment-rules.ts";
 import { waiverProblems } from "./checkers/waivers.ts";
 import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
@@ -42,7 +42,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     ...lateStartProblems(faults, system.members(network)),
     ...timelinesOf(faults).flatMap((timeline) => meetingProblems(timeline, system.members(network))),
     ...objectiveProblems(experiment, system),
-    ...checkersOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),
+    ...experimentRulesOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),
     ...waiverProblems(experiment, system),
     ...observeProblems(experiment),
     ...logProblems(experiment),

@@ -2,10 +2,10 @@ import { z } from "zod";
 import { actionSchema } from "./actions/actions.ts";
 import { requestActionSchema } from "./actions/request-action.ts";
 import { imageUpgrade } from "./actions/upgrades.ts";
+import type { MeasuredSystem } from "./checkers/measured-system.ts";
 import { faultSchema } from "./faults/faults.ts";
 import { linkFaultKinds } from "./faults/link-faults.ts";
 import { withDeadline } from "./faults/timing.ts";
-import type { MeasuredSystem } from "./objectives/metrics.ts";
 import { objectiveSchema } from "./objectives/objectives.ts";
 import { failoverNeeds } from "./objectives/sample-requirements.ts";
 import { observeSchema } from "./observe/observe.ts";
@@ -156,35 +156,32 @@ function deadlinesOf({ workload, faults, actions }: Timed): object {
   return { faults: faults.map(fill), actions: actions.map(fill) };
 }
 
-/** The experiment schema of each system. */
-export const experimentSchemas = Object.fromEntries(
-  Object.entries(systems).map(([name, definition]) => [name, experimentSchemaOf(definition)]),
-) as unknown as Schemas;
-
-/** Makes the system of a package known. Its experiments can be read from then on. */
+/** Registers the system of a package, so that its experiments can be loaded. */
 export function addSystem(definition: Definition & { readonly system: string }): void {
-  const entry = <Value>(value: Value) => ({ [definition.system]: value });
-  Object.assign(systems, entry(definition));
-  Object.assign(experimentSchemas, entry(experimentSchemaOf(definition)));
+  Object.assign(systems, { [definition.system]: definition });
 }
+
+/** Schemas by system definition. They are created on first use, which is slow and needs the registered checkers. */
+const schemaCaches = { written: new WeakMap<object, object>(), recorded: new WeakMap<object, object>() };
 
 /**
- * The schema for an experiment as it is written.
+ * Returns the experiment schema of a system.
  *
- * @param recorded It has been run: objectives that earlier versions took are taken.
+ * @param recorded The experiment has been run, so objectives that earlier versions accepted are accepted.
  */
-export function schemaFor(system: SystemName, network: unknown, recorded: boolean): Schemas[SystemName] {
-  const definition = systems[system];
-  const isDescribed = "described" in definition; // each experiment has a schema of its own then
-  const known = isDescribed ? undefined : recorded ? recordedSchemas.get(definition) : experimentSchemas[system];
-  if (known !== undefined) return known;
-  const schema = experimentSchemaOf(withDescribed(definition, network), recorded) as unknown as Schemas[SystemName];
-  if (!isDescribed) recordedSchemas.set(definition, schema);
-  return schema;
+export function experimentSchema<Name extends SystemName>(system: Name, recorded = false): Schemas[Name] {
+  const definition: Definition = systems[system];
+  const cache = recorded ? schemaCaches.recorded : schemaCaches.written;
+  if (!cache.has(definition)) cache.set(definition, experimentSchemaOf(definition, recorded));
+  return cache.get(definition) as Schemas[Name];
 }
 
-/** Made when the first run of a system is read: making one takes longer than reading a run's experiment. */
-const recordedSchemas = new WeakMap<object, Schemas[SystemName]>();
+/** Returns the schema for one experiment, including the operations and roles that its `network` section defines. */
+export function schemaFor(system: SystemName, network: unknown, recorded: boolean): Schemas[SystemName] {
+  const definition = systems[system];
+  if (!("described" in definition)) return experimentSchema(system, recorded);
+  return experimentSchemaOf(withDescribed(definition, network), recorded) as unknown as Schemas[SystemName];
+}
 
 /** An experiment of a package's system, by the type of its definition. */
 export type ExperimentWith<D extends Definition> = z.output<ReturnType<typeof experimentSchemaOf<D>>>;

@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { experimentSchemas } from "./experiment.ts";
+import { experimentSchema } from "./experiment.ts";
+import { systemNames } from "./systems/index.ts";
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
@@ -8,10 +9,12 @@ const sharedParts = { "^x-": { description: "Values to reuse through aliases (*n
 
 /** JSON Schema (2020-12) of the experiment file as it is written, for editors: one alternative per system. */
 export function experimentJsonSchema(): JsonSchema {
-  const systems = Object.values(experimentSchemas).map((schema) => {
-    const { $schema: _, ...system } = writtenJsonSchema(schema);
-    return { ...system, patternProperties: sharedParts };
-  });
+  const systems = systemNames()
+    .map((name) => experimentSchema(name))
+    .map((schema) => {
+      const { $schema: _, ...system } = writtenJsonSchema(schema);
+      return { ...system, patternProperties: sharedParts };
+    });
   const $schema = "https://json-schema.org/draft/2020-12/schema";
   return { title: "Orrery experiment", $schema, ...withDefinitions({ anyOf: systems }) };
 }

@@ -4,10 +4,13 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { record } from "../checkers/chain/record.ts";
 import { newChainLog } from "../checkers/chain/rows.ts";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { judgeRecordings, plainChain, specOf } from "../test/support/chains/simulated-chain.ts";
 import { stubChain, stubSection } from "../test/support/chains/stub-chain.ts";
 import { systemClock } from "../workloads/core/clock.ts";
 import { blocks } from "../workloads/custom/blocks.ts";
+
+registerBuiltInCheckers();
 
 /** Prints the CPU time that this process needs to watch a chain and to judge one. A child process serves the members. */
 const cpuSeconds = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1e6;

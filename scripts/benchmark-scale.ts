@@ -2,9 +2,11 @@
  * Measures how Orrery's own cost grows with the members: `node scripts/benchmark-scale.ts [sizes]`. The control plane, Pulumi, the
  * conductor, the driver and the analysis are real. Nodes are kwok's, and members and fault agents are simulated.
  */
+
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { loadExperiment } from "../schema/load.ts";
 import { freePorts } from "../test/support/ports.ts";
 import { kwokModule, kwokVersion, startFakeCluster } from "../test/support/stubs/fake-nodes.ts";
@@ -12,6 +14,8 @@ import { exec } from "../toolchain/exec.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { measured, type Usage } from "./benchmark-scale/measure.ts";
 import { run, simulateRun } from "./benchmark-scale/simulated-run.ts";
+
+registerBuiltInCheckers();
 
 const experimentOf = (name: string, members: number, port: number): string => `schema: orrery/v1
 name: ${name}

@@ -4,11 +4,15 @@
  *
  * Usage: node scripts/benchmark-search.ts [seeds]
  */
+
 import { FaultSearch } from "../analysis/fault-search/search.ts";
 import { median } from "../analysis/metrics/numbers.ts";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { loadExperiment } from "../schema/load.ts";
 import { faultChoices } from "../schema/study/fault-choices.ts";
 import { type Happened, SimulatedFaults, type Weakness } from "../test/support/results/simulated-faults.ts";
+
+registerBuiltInCheckers();
 
 const limitMs = 60 * 60_000;
 /** The share of triggers that cause damage. */

@@ -4,10 +4,13 @@ import { cpus, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { readRun } from "../analysis/results/read.ts";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
 import { compareDrivers } from "./benchmark-driver.ts";
 import { judgeLongRun } from "./benchmark-report.ts";
+
+registerBuiltInCheckers();
 
 /**
  * Times the steps a user waits for, on the local cluster of this ORRERY_HOME, and prints them beside their targets.

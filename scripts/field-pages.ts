@@ -1,12 +1,12 @@
 import { yamlText } from "../schema/advice/fixes.ts";
-import { experimentSchemas } from "../schema/experiment.ts";
+import { experimentSchema } from "../schema/experiment.ts";
 import { isNode, type JsonSchema, writtenJsonSchema } from "../schema/json-schema.ts";
 import { metricForms } from "../schema/objectives/metrics.ts";
 import { systemNames, systems, withDescribed } from "../schema/systems/index.ts";
 
 /** The pages docs/fields/ by file: the fields that every experiment has, and what each system adds. */
 export function fieldPages(): ReadonlyMap<string, string> {
-  const rows = new Map(systemNames().map((name) => [name, rowsOf(writtenJsonSchema(experimentSchemas[name]))]));
+  const rows = new Map(systemNames().map((name) => [name, rowsOf(writtenJsonSchema(experimentSchema(name)))]));
   const isShared = (row: string): boolean => [...rows.values()].every((own) => own.includes(row));
   const [first = []] = rows.values();
   const pages = [...rows].map(([name, own]) => {

@@ -1,8 +1,11 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { withTables } from "../analysis/sql/document.ts";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { experimentJsonSchema } from "../schema/json-schema.ts";
 import { fieldPages } from "./field-pages.ts";
 import { compileContract } from "./solidity.ts";
+
+registerBuiltInCheckers();
 
 /** Writes the files that are made from others; with `--check` it only says whether they are fresh. */
 const generated = new Map([

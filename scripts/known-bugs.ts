@@ -4,11 +4,13 @@
  *
  * Usage: npm run known-bugs -- [--runs 5] [--search 15m | --search none] [--results results/known-bugs] [example...]
  */
+
 import { spawnSync } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { findStudy, readStudy } from "../analysis/study/folders.ts";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { exitCodes } from "../schema/errors.ts";
 import { loadExperiment } from "../schema/load.ts";
 import { faultChoices } from "../schema/study/fault-choices.ts";
@@ -16,6 +18,8 @@ import type { StudyRecord } from "../schema/study/record.ts";
 import { studySchemaVersion } from "../schema/study/study.ts";
 import { type KnownBug, knownBugs } from "./known-bugs/examples.ts";
 import { isReproduced, markdownTable, type Outcome, type Row, validRuns } from "./known-bugs/table.ts";
+
+registerBuiltInCheckers();
 
 const { values, positionals: names } = parseArgs({
   allowPositionals: true,

@@ -1,5 +1,8 @@
 import { compareRuns } from "../analysis/compare/compare.ts";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { simulatedMedians, simulatedRuns, trial } from "../test/support/results/variation.ts";
+
+registerBuiltInCheckers();
 
 /** Prints how often `orrery compare` finds a shift of 10 %, by variation and runs a side. */
 const trials = 200;

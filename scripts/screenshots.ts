@@ -2,13 +2,17 @@
  * Creates the screenshots in docs/, from two runs of this version: `npx orrery run examples/kv.yaml`, twice, then
  * `node scripts/screenshots.ts`. That of the racecourse comes from its test: `ORRERY_SCREENSHOTS=docs npm run test:all -- quorum-variants`.
  */
+
 import { basename, resolve } from "node:path";
 import { chromium, type Locator } from "playwright-core";
 import { runFolders } from "../analysis/results/run-folders.ts";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { servePage } from "../cli/ui/server.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { lineProgress } from "../toolchain/progress.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
+
+registerBuiltInCheckers();
 
 const write = (line: string): void => void process.stderr.write(`${line}\n`);
 const [results = "results"] = process.argv.slice(2);

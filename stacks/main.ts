@@ -1,10 +1,13 @@
 import { dirname, resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { configAbove } from "../components/config-file.ts";
 import { loadConfig } from "../components/system-package.ts";
 import { EnvironmentError, InputError } from "../schema/errors.ts";
 import { type Changes, experimentFiles, type LoadedExperiment, loadExperiment } from "../schema/load.ts";
 import { deployExperiment } from "./program.ts";
+
+registerBuiltInCheckers();
 
 /**
  * The Pulumi program that plain `pulumi` runs: one experiment on one cluster target. Configuration, all below `orrery:`:

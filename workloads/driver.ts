@@ -1,10 +1,13 @@
 import { readFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { z } from "zod";
+import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { log } from "../nodes/shared/log.ts";
 import { exitCodes, messageOf } from "../schema/errors.ts";
 import { runSpecSchema } from "../schema/run/spec.ts";
 import { runWorker, type WorkerTask } from "./core/worker.ts";
+
+registerBuiltInCheckers();
 
 const environmentSchema = z.object({
   ORRERY_RUN_SPEC: z.string().min(1),

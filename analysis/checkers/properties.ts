@@ -1,17 +1,12 @@
-import type {
-  BuiltInChecker,
-  BuiltInJudgement,
-  BuiltInViolationKind,
-  Doubt,
-  Violation,
-} from "../../checkers/checker.ts";
-import { propertiesOf, violatedProperty } from "../../checkers/index.ts";
+import type { BuiltInViolationKind, RegisteredChecker } from "../../schema/checkers/definition.ts";
+import { propertiesOf, violatedProperty } from "../../schema/checkers/definition.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import type { PropertyResult } from "../../schema/results/summary.ts";
 import type { CheckerOutcome, JudgedViolation } from "../measured-run.ts";
+import type { BuiltInJudgement, Doubt, Violation } from "./judgement.ts";
 
-type Declared = Pick<BuiltInChecker, "name" | "title" | "check" | "metrics" | "properties" | "violations">;
+type Declared = Pick<RegisteredChecker, "name" | "title" | "check" | "metrics" | "properties" | "violations">;
 type Requirements = Pick<Experiment, "objectives" | "waive">;
 
 /**

@@ -1,24 +1,26 @@
 import { z } from "zod";
-import type { AnalyzedRun, BuiltInChecker, BuiltInJudgement, RecordedOperation } from "../../checkers/checker.ts";
-import { allCheckers, builtInCheckers, checkersOf } from "../../checkers/index.ts";
+import { allCheckers, checkersOf, registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type CheckerResult, type ObjectiveResult, spanSchema, textTableSchema } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { CheckerOutcome, MeasuredRun } from "../measured-run.ts";
 import { LoggedOperation } from "../results/events.ts";
+import type { BuiltInJudgement } from "./judgement.ts";
 import { outcomeOf } from "./properties.ts";
+import type { AnalyzedRun, JudgingChecker, RecordedOperation } from "./recorded-run.ts";
+import { observationStorages } from "./stored-observations.ts";
 
 /** Runs the built-in checkers of the run's system, and the project's own checkers that the run was started with. */
 export async function runCheckers(run: MeasuredRun): Promise<CheckerOutcome[]> {
   const system = systemOf(run.experiment.network);
   // The connector of any system can deliver the tables of a checker.
-  const builtIn = builtInCheckers.filter((one) => one.tables !== undefined || checkersOf(system).includes(one));
+  const builtIn = observationStorages().filter((one) => one.tables !== undefined || checkersOf(system).includes(one));
   const results: CheckerOutcome[] = [];
   for (const name of [...builtIn.map((one) => one.name), ...(run.spec.checkers ?? [])]) {
     const checker = allCheckers().find((one) => one.name === name);
     try {
       if (checker === undefined) throw new Error("orrery.config.ts does not list it");
-      const judgement = await judgeWith(checker, run);
+      const judgement = await judgeWith(checker as JudgingChecker, run);
       if (judgement !== undefined) results.push(outcomeOf(checker, judgement, run.experiment));
     } catch (error) {
       const text = `the checker ${name} could not judge the run: ${messageOf(error).replace(/\.$/, "")}.`;
@@ -65,7 +67,7 @@ const judgementSchema = z.strictObject({
   section: z.function().optional(),
 });
 
-async function judgeWith(checker: BuiltInChecker, run: MeasuredRun): Promise<BuiltInJudgement | undefined> {
+async function judgeWith(checker: JudgingChecker, run: MeasuredRun): Promise<BuiltInJudgement | undefined> {
   const observations = run.workers.map((worker) => worker.observations[checker.name]);
   const analyzed: AnalyzedRun = {
     ...run,
@@ -73,8 +75,8 @@ async function judgeWith(checker: BuiltInChecker, run: MeasuredRun): Promise<Bui
     observations,
     operations: () => operationsOf(run),
   };
-  if (builtInCheckers.includes(checker)) return await checker.judge(analyzed);
-  const silent = checker.record === undefined ? -1 : observations.indexOf(undefined);
+  if (registeredBuiltInCheckers().includes(checker)) return await checker.judge(analyzed);
+  const silent = "record" in checker && checker.record !== undefined ? observations.indexOf(undefined) : -1;
   if (silent >= 0) throw new Error(`worker ${silent} delivered no observations for it`);
   const judgement = await checker.judge(analyzed);
   const { error } = judgementSchema.safeParse(judgement);

@@ -1,8 +1,8 @@
-import type { Doubt, Judgement } from "../../checkers/checker.ts";
-import { builtInCheckers } from "../../checkers/index.ts";
+import { registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import type { CheckResult, ObjectiveResult, Reason, Summary } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import type { Doubt, Judgement } from "../checkers/judgement.ts";
 import { hasViolation } from "../checkers/run-checkers.ts";
 import type { Protocol, WholeRun } from "../measured-run.ts";
 import { plural, sentence } from "../report/format.ts";
@@ -109,9 +109,11 @@ function withPropertyWarnings(run: WholeRun): WholeRun {
 /** Turns the doubts of each checker into a validity check. Built-in checkers with nothing to check are listed as skipped. */
 function checkerChecks(whole: WholeRun | null): Judged[] {
   const checked = whole?.checked ?? [];
-  const names = new Set([...builtInCheckers, ...checked.map(({ checker }) => checker)].map(({ name }) => name));
+  const names = new Set(
+    [...registeredBuiltInCheckers(), ...checked.map(({ checker }) => checker)].map(({ name }) => name),
+  );
   return [...names].flatMap((name) => {
-    const { checker = builtInCheckers.find((one) => one.name === name), judgement } =
+    const { checker = registeredBuiltInCheckers().find((one) => one.name === name), judgement } =
       checked.find((one) => one.checker.name === name) ?? {};
     if (checker === undefined || checker.check === null) return [];
     const own = checker.check ?? checker;

@@ -1,6 +1,6 @@
 import { Document } from "yaml";
 import { z } from "zod";
-import { type Experiment, experimentSchemas } from "../../schema/experiment.ts";
+import { type Experiment, experimentSchema } from "../../schema/experiment.ts";
 import { withoutImages } from "../../schema/images/image-references.ts";
 import { systemNames } from "../../schema/systems/index.ts";
 
@@ -17,7 +17,7 @@ export function experimentConditions(experiment: Experiment): Conditions {
 export function todaysConditions(stored: Conditions): Conditions {
   const system = systemNames().find((name) => JSON.stringify(name) === stored["network.system"]);
   if (system === undefined) return stored;
-  return experimentConditions(withDefaults(experimentSchemas[system], unflatten(stored)) as Experiment);
+  return experimentConditions(withDefaults(experimentSchema(system), unflatten(stored)) as Experiment);
 }
 
 /** The values in an object by path, as JSON text; arrays are one value. */

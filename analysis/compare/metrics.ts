@@ -1,4 +1,4 @@
-import { allCheckers, strictViolationOf } from "../../checkers/index.ts";
+import { allCheckers, strictViolationOf } from "../../schema/checkers/registry.ts";
 import { refusal } from "../../schema/errors.ts";
 import type { MetricKind } from "../../schema/objectives/metric-names.ts";
 import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";

@@ -1,6 +1,7 @@
-import type { ViolationKind } from "../../checkers/checker.ts";
-import { checkersOf, strictViolationOf, violationKinds } from "../../checkers/index.ts";
 import { yamlText } from "../../schema/advice/fixes.ts";
+import type { ViolationKind } from "../../schema/checkers/definition.ts";
+import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
+import { checkersOf, strictViolationOf, violationKinds } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { crossFieldProblems } from "../../schema/experiment-problems.ts";
 import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
@@ -67,7 +68,7 @@ export function frameOf(experiment: Experiment, search?: Pick<FaultSearchRange, 
 function waivers({ network, waive = [] }: Experiment): Pick<Frame, "waive"> {
   const system = systemOf(network);
   const waivedWith = (faults: readonly WrittenFault[]) =>
-    checkersOf(system).flatMap((checker) => checker.waivedInSearch?.(system, faults) ?? []);
+    experimentRulesOf(system).flatMap((checker) => checker.waivedInSearch?.(system, faults) ?? []);
   return waivedWith([]).length === 0 ? {} : { waive: (faults) => [...new Set([...waive, ...waivedWith(faults)])] };
 }
 

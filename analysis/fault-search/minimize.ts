@@ -1,4 +1,4 @@
-import { violationKinds } from "../../checkers/index.ts";
+import { violationKinds } from "../../schema/checkers/registry.ts";
 import { firstMs, lengthFor, lengthsOf, type SearchPlan } from "./generate-schedule.ts";
 import { breaks, type Counted, type Experience, isSame, type Made, type Tried } from "./history.ts";
 import type { Schedule, TimedFault } from "./schedule.ts";

@@ -1,4 +1,4 @@
-import { allCheckers, violationKinds } from "../../checkers/index.ts";
+import { allCheckers, violationKinds } from "../../schema/checkers/registry.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { isOnLinks } from "../../schema/links/link-set.ts";
 import type { PropertyResult, Summary } from "../../schema/results/summary.ts";

@@ -1,4 +1,4 @@
-import { allCheckers } from "../../checkers/index.ts";
+import { allCheckers } from "../../schema/checkers/registry.ts";
 import type { Summary, Verdict } from "../../schema/results/summary.ts";
 import { formatMetric, formatMs, formatRate, formatRatio } from "./format.ts";
 

@@ -1,7 +1,6 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
-import { builtInCheckers } from "../../checkers/index.ts";
 import { InputError, messageOf, refusal } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { parseExperiment } from "../../schema/load.ts";
@@ -21,6 +20,7 @@ import {
 import type { Reason } from "../../schema/results/summary.ts";
 import { type MetricsFile, metricsFileSchema, metricsVersion } from "../../schema/results/telemetry-files.ts";
 import { type RunSpec, runSpecSchema, runSpecVersion, twinPods } from "../../schema/run/spec.ts";
+import { observationStorages } from "../checkers/stored-observations.ts";
 import { reasons } from "../checks/reasons.ts";
 import { addEncoded, emptyHistogram } from "../metrics/histogram.ts";
 import { requireUnchanged } from "./checksums.ts";
@@ -247,7 +247,7 @@ async function readWorker(
   const observations: Record<string, unknown> = { ...result.observations };
   const read = <T>(name: string, parse: (path: string) => Promise<T>) =>
     readPart(folder, `workers/${index}/${name}`, parse);
-  for (const checker of builtInCheckers) {
+  for (const checker of observationStorages()) {
     if (spec !== null && checker.read !== undefined)
       observations[checker.name] = await checker.read({ spec, result, read });
   }

@@ -1,7 +1,7 @@
-import { builtInCheckers } from "../../checkers/index.ts";
 import { eventColumns } from "../../schema/results/run-files.ts";
-import { systems } from "../../schema/systems/index.ts";
+import { builtInSystems, systems } from "../../schema/systems/index.ts";
 import type { ResultTable } from "../../schema/systems/system.ts";
+import { observationStorages } from "../checkers/stored-observations.ts";
 
 export interface DescribedColumn {
   readonly name: string;
@@ -34,16 +34,12 @@ interface SqlTable {
   readonly columns: readonly SqlColumn[];
 }
 
-const definitions: readonly { readonly tables?: Readonly<Record<string, ResultTable>> }[] = [
-  ...builtInCheckers,
-  ...Object.values(systems),
-];
-
 /** The tables of checkers and of single systems, with the columns of their files. */
-export const systemTables: Readonly<Record<string, ResultTable>> = Object.assign(
-  {},
-  ...definitions.map(({ tables }) => tables),
-);
+export const systemTables = (): Readonly<Record<string, ResultTable>> =>
+  Object.assign(
+    {},
+    ...[...observationStorages(), ...builtInSystems.map((name) => systems[name])].map(({ tables }) => tables),
+  );
 
 const ofSystem = ([name, { description, columns }]: [string, ResultTable]): [string, SqlTable] => [
   name,
@@ -51,7 +47,7 @@ const ofSystem = ([name, { description, columns }]: [string, ResultTable]): [str
 ];
 
 /** Every table of `orrery sql`. Times ending in `_us` are µs since 1970 on the conductor's clock. */
-export const sqlTables: Readonly<Record<string, SqlTable>> = {
+export const sqlTables = (): Readonly<Record<string, SqlTable>> => ({
   runs: {
     description: "One row per run.",
     columns: [
@@ -184,5 +180,5 @@ export const sqlTables: Readonly<Record<string, SqlTable>> = {
       column("measured_bits_per_second", "DOUBLE", "bandwidth; null where it was not measured"),
     ],
   },
-  ...Object.fromEntries(Object.entries(systemTables).map(ofSystem)),
-};
+  ...Object.fromEntries(Object.entries(systemTables()).map(ofSystem)),
+});

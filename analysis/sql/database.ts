@@ -93,7 +93,7 @@ export class ResultsDatabase {
     await this.#insert("placements", runs.flatMap(placementRows));
     await this.#insert("series", runs.flatMap(seriesRows));
     await this.#insert("links", runs.flatMap(linkRows));
-    const stored = { events: { columns: eventColumns }, ...systemTables };
+    const stored = { events: { columns: eventColumns }, ...systemTables() };
     const files: string[] = [];
     for (const [name, { columns }] of Object.entries(stored)) {
       files.push(...(await this.#parquet(name, runs, columns)));
@@ -110,7 +110,9 @@ export class ResultsDatabase {
 
   /** A table with these rows, each in the order of its columns. */
   async #insert(table: string, rows: readonly (readonly Cell[])[]): Promise<void> {
-    const columns = sqlTables[table]?.columns.map(({ name, type }) => `${name} ${type}`).join(", ");
+    const columns = sqlTables()
+      [table]?.columns.map(({ name, type }) => `${name} ${type}`)
+      .join(", ");
     await this.#connection.run(`CREATE TABLE ${table} (${columns})`);
     if (rows.length > 0) {
       const values = rows.map((row) => `(${row.map(literal).join(", ")})`).join(",\n");
@@ -129,8 +131,8 @@ export class ResultsDatabase {
     );
     const present = files.filter(({ file }) => existsSync(file));
     const names = ["run", ...columns.map(({ name }) => name)];
-    const empty = sqlTables[table]?.columns
-      .filter(({ name }) => names.includes(name))
+    const empty = sqlTables()
+      [table]?.columns.filter(({ name }) => names.includes(name))
       .map(({ name, type }) => `NULL::${type} AS ${name}`);
     const parts = present.map(
       ({ run, file }) => `SELECT ${literal(run)} AS run, * FROM read_parquet(${literal(file)})`,
@@ -302,5 +304,5 @@ const badQuery = (why: string): InputError =>
   refusal(
     "query",
     why,
-    `Tables are ${Object.keys(sqlTables).join(", ")}; \`DESCRIBE events\` names columns, docs/results.md explains them.`,
+    `Tables are ${Object.keys(sqlTables()).join(", ")}; \`DESCRIBE events\` names columns, docs/results.md explains them.`,
   );

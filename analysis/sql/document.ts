@@ -1,6 +1,6 @@
-import { builtInCheckers } from "../../checkers/index.ts";
 import { metricTexts } from "../../schema/objectives/metrics.ts";
 import { eventColumns } from "../../schema/results/run-files.ts";
+import { observationStorages } from "../checkers/stored-observations.ts";
 import { table } from "../report/markdown.ts";
 import { type DescribedColumn, sqlTables } from "./columns.ts";
 import { namedQueries } from "./queries.ts";
@@ -22,21 +22,21 @@ const namedTable = (heads: readonly string[], rows: readonly (readonly string[])
 
 /** Parts of docs/results.md that are made from code, by name. */
 const parts: Readonly<Record<string, () => string>> = {
-  metrics: () => namedTable(["metric", "description"], Object.entries(metricTexts)),
+  metrics: () => namedTable(["metric", "description"], Object.entries(metricTexts())),
   tables: () =>
     [
       "# Files in parquet",
       "Valid as soon as the run ends; no value is null unless it says so. Any reader of parquet opens them.",
       "`workers/<i>/events.parquet`, one row per operation, warm-up included:",
       columnTable(eventColumns, "parquet type"),
-      ...builtInCheckers
+      ...observationStorages()
         .flatMap(({ tables = {}, read }) => (read === undefined ? [] : Object.entries(tables)))
         .flatMap(([name, { description, columns }]) => [
           `\`workers/<i>/${name}.parquet\`, ${description.replace(/^One/, "one")}`,
           columnTable(columns, "parquet type"),
         ]),
       "# Tables of `orrery sql`",
-      ...Object.entries(sqlTables).map(
+      ...Object.entries(sqlTables()).map(
         ([name, { description, columns }]) => `## ${name}\n\n${description}\n\n${columnTable(columns)}`,
       ),
       "# Named queries",

@@ -1,4 +1,4 @@
-import type { Violation } from "../checker.ts";
+import type { Violation } from "../../analysis/checkers/judgement.ts";
 import { type Branch, type FinalAnswer, type FinalBlocks, shortHash } from "./final-blocks.ts";
 import { type ChainRun, type Findings, listOf, timeOf } from "./run.ts";
 

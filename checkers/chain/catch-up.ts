@@ -1,8 +1,8 @@
 import { formatMs, formatTenths, plural } from "../../analysis/report/format.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import { pollEveryMs } from "./checker.ts";
 import { heightTable } from "./height-table.ts";
 import type { Sighting, Timeline } from "./heights.ts";
+import { pollEveryMs } from "./poll-timing.ts";
 import { type ChainRun, type Findings, fixes, listOf } from "./run.ts";
 import { hasWaitedInFull, middleOfWait, never, releasesOf, whyNotWaited } from "./wait.ts";
 

@@ -1,19 +1,10 @@
+import type { MeasuredSystem } from "../../schema/checkers/measured-system.ts";
 import { anyPercentile, splitMetric } from "../../schema/objectives/metric-names.ts";
-import type { MeasuredSystem } from "../../schema/objectives/metrics.ts";
 import type { BuiltInChecker } from "../checker.ts";
+import { defaultSettleMs, finishLimitMs } from "./poll-timing.ts";
 import type { Observed } from "./read.ts";
 import { chainTables } from "./tables.ts";
 import { chainTerms, propertyTitles } from "./terms.ts";
-
-/** Returns the time between two requests for a member's height. All members together get at most 100 per second. */
-export const pollEveryMs = (members: number): number => Math.max(200, 10 * members);
-const defaultSettleMs = 60_000;
-/** The time for reading the last blocks after the wait. */
-export const finishLimitMs = 15_000;
-/** A height that a member reports this soon after it has started to answer may be old, and is no evidence of progress. */
-export const returningMs = 1_000;
-/** The prefix of the hash that stands for "no entry" at a position of a log. */
-export const noEntryPrefix = "none@";
 
 const transactionsOf = ({ judged, writes = [] }: MeasuredSystem) => judged?.lost_transactions ?? writes;
 

@@ -1,6 +1,6 @@
-import { noEntryPrefix } from "./checker.ts";
 import type { ChainTable } from "./read.ts";
 import type { ChainRun } from "./run.ts";
+import { noEntryPrefix } from "./tables.ts";
 
 /** The first and the latest final answer of each member at one height, as row numbers or -1. Gaps follow the rows of blocks. */
 interface Finals {

@@ -1,4 +1,4 @@
-import { returningMs } from "./checker.ts";
+import { returningMs } from "./poll-timing.ts";
 import type { ChainTable } from "./read.ts";
 
 /** The heights of one member from a time on. */

@@ -1,10 +1,11 @@
+import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
+import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/machine.ts";
 import { formatCount, formatMs, formatTenths } from "../../analysis/report/format.ts";
 import { honestMembers, isTwin } from "../../schema/network/validators.ts";
 import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import { judgeAgreement } from "./agreement.ts";
 import { judgeCatchUp, type MemberProgress, progressOf } from "./catch-up.ts";
 import { judgeCoverage } from "./coverage.ts";

@@ -1,6 +1,6 @@
-import { noEntryPrefix } from "./checker.ts";
 import { readsAtOnce } from "./member-blocks.ts";
 import type { MemberWatch } from "./member-watch.ts";
+import { noEntryPrefix } from "./tables.ts";
 
 /**
  * Reads positions of a replicated log again, because an entry does not cover the earlier ones as a hash does. A log is never pruned,

@@ -1,4 +1,4 @@
-import type { Doubt } from "../checker.ts";
+import type { Doubt } from "../../analysis/checkers/judgement.ts";
 import { heightsOfBlocks } from "./final-blocks.ts";
 import { Timeline } from "./heights.ts";
 import type { Observed } from "./read.ts";

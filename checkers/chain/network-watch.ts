@@ -1,10 +1,10 @@
 import { honestMembers, isTwin } from "../../schema/network/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
-import type { DriverWorker } from "../checker.ts";
+import type { DriverWorker } from "../../workloads/core/recorder.ts";
 import { BlockIndex } from "./block-index.ts";
-import { pollEveryMs, returningMs } from "./checker.ts";
 import { noBlock } from "./member-blocks.ts";
 import { MemberWatch, type WatchContext } from "./member-watch.ts";
+import { pollEveryMs, returningMs } from "./poll-timing.ts";
 import type { ChainLog } from "./rows.ts";
 
 /** The blocks from before the run that are compared as well. */

@@ -1,6 +1,6 @@
 import { z } from "zod";
+import type { WorkerFiles } from "../../analysis/checkers/stored-observations.ts";
 import { readTable } from "../../analysis/results/columns.ts";
-import type { WorkerFiles } from "../checker.ts";
 import { type ColumnOf, chainTables, type TableName } from "./tables.ts";
 
 const watchEndSchema = z.strictObject({

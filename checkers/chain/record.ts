@@ -1,12 +1,12 @@
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { BlockReader } from "../../workloads/core/connector.ts";
-import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
+import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
 import { BlockIndex } from "./block-index.ts";
-import { finishLimitMs } from "./checker.ts";
 import { rereadEntries } from "./log-reread.ts";
 import type { MemberWatch } from "./member-watch.ts";
 import { NetworkWatch } from "./network-watch.ts";
+import { finishLimitMs } from "./poll-timing.ts";
 import type { WatchEnd } from "./read.ts";
 import { type ChainLog, newChainLog } from "./rows.ts";
 import { termsOf } from "./terms.ts";

@@ -1,5 +1,5 @@
+import type { Violation } from "../../analysis/checkers/judgement.ts";
 import { formatCount, plural, sentence } from "../../analysis/report/format.ts";
-import type { Violation } from "../checker.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import { type FinalBlocks, shortHash } from "./final-blocks.ts";
 import { type ChainRun, type Findings, fixes, lastErrorAt, listOf, podOf, timeOf } from "./run.ts";

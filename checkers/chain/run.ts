@@ -1,7 +1,8 @@
+import type { Doubt, Violation } from "../../analysis/checkers/judgement.ts";
+import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { formatCount, formatTenths } from "../../analysis/report/format.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import type { AnalyzedRun, Doubt, Violation } from "../checker.ts";
 import type { Peak, Timeline } from "./heights.ts";
 import type { Observed } from "./read.ts";
 import type { Property, Terms } from "./terms.ts";

@@ -75,3 +75,6 @@ export const chainTables = {
 
 export type TableName = keyof typeof chainTables;
 export type ColumnOf<Name extends TableName> = (typeof chainTables)[Name]["columns"][number];
+
+/** The prefix of the hash that stands for "no entry" at a position of a log. */
+export const noEntryPrefix = "none@";

@@ -1,8 +1,8 @@
+import type { Doubt } from "../../analysis/checkers/judgement.ts";
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatRatio, formatTenths, plural } from "../../analysis/report/format.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { type Endpoint, type FaultEvidence, twinShare } from "../../schema/run/spec.ts";
-import type { Doubt } from "../checker.ts";
 import { type FinalBlocks, heightsOfBlocks } from "./final-blocks.ts";
 import { Timeline } from "./heights.ts";
 import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";

@@ -1,9 +1,7 @@
 import type { Experiment } from "../../schema/experiment.ts";
 import type { BuiltInChecker } from "../checker.ts";
-import { peerTables } from "./tables.ts";
+import { mostPairedPeers, peerTables } from "./tables.ts";
 
-/** Up to this many peers, the latency of each pair is a metric. For more peers, only the table `pairs` has it. */
-export const mostPairedPeers = 24;
 const ordinals = Array.from({ length: mostPairedPeers }, (_, ordinal) => String(ordinal));
 
 /**

@@ -1,4 +1,5 @@
-import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
+import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
+import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { readPeerTables } from "./read.ts";
 import { peersSection } from "./section.ts";
 

@@ -2,8 +2,8 @@ import { z } from "zod";
 import type { Measurements } from "../../schema/results/run-files.ts";
 import { endOfFault, type FaultEvidence, type RunSpec } from "../../schema/run/spec.ts";
 import type { Tables } from "../../workloads/core/tables.ts";
-import { delivery, mostPairedPeers } from "./checker.ts";
-import { peerTables } from "./tables.ts";
+import { delivery } from "./checker.ts";
+import { mostPairedPeers, peerTables } from "./tables.ts";
 
 const bytes = z.array(z.int().min(0));
 

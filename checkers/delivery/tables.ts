@@ -59,3 +59,6 @@ export const peerTables = {
     ],
   },
 } as const;
+
+/** Up to this many peers, the latency of each pair is a metric. For more peers, only the table `pairs` has it. */
+export const mostPairedPeers = 24;

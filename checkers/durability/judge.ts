@@ -1,8 +1,8 @@
+import type { BuiltInJudgement, Violation } from "../../analysis/checkers/judgement.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
 import type { LostWrite } from "../../schema/results/run-files.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { BuiltInJudgement, Violation } from "../checker.ts";
 import { causeTexts, lossText, lostWriteCells, lostWriteHeads, shownLossText, writesText } from "./text.ts";
 import { durabilityOf } from "./totals.ts";
 import { assessReadBack } from "./validity.ts";

@@ -4,7 +4,7 @@ import { honestMembers } from "../../schema/network/validators.ts";
 import type { WorkerResult } from "../../schema/results/run-files.ts";
 import { readBackLimitMs } from "../../schema/run/time-limits.ts";
 import { seededRandom } from "../../workloads/core/random.ts";
-import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
+import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
 import { checkDurability, readerOf } from "./read-back.ts";
 import { WriteLog } from "./write-log.ts";
 

@@ -1,9 +1,9 @@
+import type { BuiltInJudgement, Doubt } from "../../analysis/checkers/judgement.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatCount, plural } from "../../analysis/report/format.ts";
 import { effectOf } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read.ts";
 import { lossToShow } from "../../schema/workload/key-sample.ts";
-import type { BuiltInJudgement, Doubt } from "../checker.ts";
 import { countRevealingKeys } from "./revealing-keys.ts";
 import { findSilentMembers } from "./silent-members.ts";
 import { comparedText, keptText, membersText, shownLossText } from "./text.ts";

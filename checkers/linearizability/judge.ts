@@ -1,7 +1,7 @@
+import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatCount, plural } from "../../analysis/report/format.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { BuiltInJudgement } from "../checker.ts";
 import { checkHistories, type Histories } from "./histories.ts";
 import { historySummary, linearizableShare, operationText, proofText, whyUnchecked } from "./proof.ts";
 import { historySection } from "./section.ts";

@@ -1,3 +1,5 @@
+import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
+import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { failedShareText } from "../../analysis/objectives.ts";
 import { formatMs, plural } from "../../analysis/report/format.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
@@ -5,7 +7,6 @@ import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import type { FollowedWrites } from "./read.ts";
 import { replicationSection, replicationTable } from "./section.ts";
 import {

@@ -1,6 +1,6 @@
+import type { WorkerFiles } from "../../analysis/checkers/stored-observations.ts";
 import { type Integers, readTable } from "../../analysis/results/columns.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
-import type { WorkerFiles } from "../checker.ts";
 import { replicationColumns } from "./columns.ts";
 
 /** One worker's acknowledged writes, followed to every member. */

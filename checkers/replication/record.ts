@@ -1,5 +1,5 @@
 import { honestMembers } from "../../schema/network/validators.ts";
-import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
+import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
 import { ReplicationWatch } from "./watch.ts";
 
 /** Follows the writes of one worker to every member. */

@@ -1,3 +1,4 @@
+import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { byPercentile } from "../../analysis/metrics/histogram.ts";
 import { eachOperation } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read.ts";
@@ -5,7 +6,6 @@ import { type PercentileName, percentileNames } from "../../schema/objectives/me
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import type { AnalyzedRun } from "../checker.ts";
 import type { FollowedWrite, FollowedWrites } from "./read.ts";
 import type { Writes } from "./writes.ts";
 

@@ -1,3 +1,4 @@
+import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { Findings } from "../../analysis/checks/check.ts";
 import { thresholds } from "../../analysis/checks/thresholds.ts";
 import { formatCount, formatMs, formatRatio, plural } from "../../analysis/report/format.ts";
@@ -10,7 +11,6 @@ import { operationsNeeded } from "../../schema/objectives/sample-requirements.ts
 import type { FaultEvidence } from "../../schema/run/spec.ts";
 import { startOfFault } from "../../schema/run/spec.ts";
 import { type AnySystem, systemOf } from "../../schema/systems/index.ts";
-import type { AnalyzedRun } from "../checker.ts";
 import type { FollowedWrites } from "./read.ts";
 import { type Replication, replicationMetrics } from "./spread.ts";
 import type { Writes } from "./writes.ts";

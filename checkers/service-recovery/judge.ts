@@ -1,8 +1,8 @@
+import type { BuiltInJudgement, Doubt } from "../../analysis/checkers/judgement.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/machine.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatMs, plural, sentence } from "../../analysis/report/format.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
-import type { BuiltInJudgement, Doubt } from "../checker.ts";
 import { type FaultPeriod, faultPeriods } from "./fault-periods.ts";
 import { type Outage, outageOf, type Times } from "./outages.ts";
 

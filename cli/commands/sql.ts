@@ -17,7 +17,7 @@ interface SqlOptions extends ResultsOptions {
 }
 
 const help = `
-Tables: ${Object.entries(sqlTables)
+Tables: ${Object.entries(sqlTables())
   .map(([name, { columns }]) => `\n  ${name}(${columns.map((column) => column.name).join(", ")})`)
   .join("")}
 

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
-import type { BuiltInChecker } from "../../checkers/checker.ts";
-import { addChecker, addedCheckersOf, allCheckers, violationKinds } from "../../checkers/index.ts";
+import type { RegisteredChecker } from "../../schema/checkers/definition.ts";
+import { addChecker, addedCheckersOf, allCheckers, violationKinds } from "../../schema/checkers/registry.ts";
 import { InputError, messageOf } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { bundledModule } from "../../schema/files/bundled-module.ts";
@@ -76,7 +76,7 @@ export async function registerChecker(module: URL): Promise<void> {
       throw refuse(`the violation ${kind} needs one of the checker's own metrics, and min or max.`);
     }
   }
-  addChecker(checker as BuiltInChecker);
+  addChecker(checker as RegisteredChecker);
   modules.set(data.name, file);
 }
 
@@ -88,7 +88,9 @@ export async function registerChecker(module: URL): Promise<void> {
  */
 export function bundleCheckers({ network }: Experiment): Record<string, string> {
   let bytes = 0;
-  const recording = addedCheckersOf(systemOf(network)).filter(({ record }) => record !== undefined);
+  const recording = addedCheckersOf(systemOf(network)).filter(
+    (checker) => "record" in checker && checker.record !== undefined,
+  );
   return Object.fromEntries(
     recording.map(({ name }) => {
       const file = modules.get(name) ?? name;

@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { addedCheckersOf, checkersOf } from "../../checkers/index.ts";
 import { changesOfNumber, inOrder, mostMembers } from "../../schema/actions/actions.ts";
 import type { Resizable } from "../../schema/actions/membership-api.ts";
 import { upgraded, versionText } from "../../schema/actions/upgrades.ts";
+import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
+import { addedCheckersOf } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/faults/definition.ts";
 import { countOfShare, faultTraits, kindNeeds } from "../../schema/faults/faults.ts";
@@ -238,7 +239,7 @@ const timeAroundLoad = ({ network, workload }: Experiment) =>
   systemOf(network).timeAroundLoad?.(workload.parameters) ?? { beforeMs: 0, afterMs: 0 };
 
 const checkerPlans = (experiment: Experiment) =>
-  checkersOf(systemOf(experiment.network)).flatMap(
+  experimentRulesOf(systemOf(experiment.network)).flatMap(
     (checker) => checker.plan?.(experiment, systemOf(experiment.network)) ?? [],
   );
 

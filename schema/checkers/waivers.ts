@@ -1,7 +1,8 @@
-import { checkersOf, propertiesOf, violatedProperty } from "../../checkers/index.ts";
 import type { Finding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
+import { propertiesOf, violatedProperty } from "./definition.ts";
+import { checkersOf } from "./registry.ts";
 
 /** Refuses waivers of properties that the system does not have, or that an objective depends on. */
 export function waiverProblems({ waive = [], objectives }: Experiment, system: AnySystem): Finding[] {

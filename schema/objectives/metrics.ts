@@ -1,21 +1,10 @@
-import type { BuiltInChecker } from "../../checkers/checker.ts";
-import { builtInCheckers, type CheckedSystem, checkersOf } from "../../checkers/index.ts";
-import type { MetricKind, PercentileName } from "./metric-names.ts";
+import type { RegisteredChecker } from "../checkers/definition.ts";
+import type { MeasuredSystem } from "../checkers/measured-system.ts";
+import { checkersOf, registeredBuiltInCheckers } from "../checkers/registry.ts";
+import type { MetricDefinition, ParsedMetric, SystemMetric } from "./metric-definition.ts";
 import { anyPercentile, splitMetric } from "./metric-names.ts";
 
-/** A metric of the whole run. */
-export interface MetricDefinition extends Omit<SystemMetric, "merge">, Partial<Pick<SystemMetric, "merge">> {
-  /** The meaning of the metric, for the documentation. */
-  readonly text: string;
-  /** A comparison of runs cannot distinguish smaller values from this one. */
-  readonly floor?: number;
-  /** The metric includes the warm-up. */
-  readonly includesWarmup?: true;
-  /** The metric is one of the key figures of a run, under this name. */
-  readonly keyFigure?: { readonly name: string; readonly hidesZero?: true };
-}
-
-/** Metrics of the whole run, whatever the system; analysis/metrics/run-metrics.ts says how each gets its value. */
+/** The run-level metrics that every system has. analysis/metrics/run-metrics.ts computes them. */
 const runMetrics: Readonly<Record<string, MetricDefinition>> = {
   success_ratio: { kind: "ratio", text: "operations that succeeded / operations that were due" },
   achieved_ratio: {
@@ -27,7 +16,7 @@ const runMetrics: Readonly<Record<string, MetricDefinition>> = {
     kind: "duration",
     text: "time from a fault until writes were back to normal; the longest over all faults",
     ofFaults: true,
-    floor: 100, // shorter outages are not seen
+    floor: 100, // Shorter outages cannot be detected.
   },
   gap: {
     kind: "duration",
@@ -42,86 +31,25 @@ const runMetrics: Readonly<Record<string, MetricDefinition>> = {
   },
 };
 
-/** Metrics and what they are, for docs/results.md. */
-export const metricTexts: Readonly<Record<string, string>> = {
+/** Returns the description of each metric, for the documentation. */
+export const metricTexts = (): Readonly<Record<string, string>> => ({
   "<operation>.latency": "time from when the operation was due until its answer",
   "<operation>.inclusion": "time from when the operation was due until the driver saw it in a block",
   "<operation>.rate": "successful answers that came in the measure phase, per second, whenever they were due",
-  ...Object.assign({}, ...builtInCheckers.map(({ metricFamily }) => metricFamily?.texts)),
+  ...Object.assign({}, ...registeredBuiltInCheckers().map(({ metricFamily }) => metricFamily?.texts)),
   ...Object.fromEntries(
-    [runMetrics, ...builtInCheckers.map(({ metrics }) => metrics)].flatMap((metrics) =>
+    [runMetrics, ...registeredBuiltInCheckers().map(({ metrics }) => metrics)].flatMap((metrics) =>
       Object.entries(metrics).map(([name, { text }]) => [name, text]),
     ),
   ),
-};
+});
 
-/** A metric of the whole run that one system has and others have not. */
-export interface SystemMetric {
-  readonly kind: MetricKind;
-  /** The key of `workload.parameters` that asks for it, where one does. */
-  readonly parameter?: string;
-  /** It has a value only where the load has one of these operations; always when absent. */
-  readonly operations?: readonly string[];
-  /** It has a value only where there is a fault or an action. */
-  readonly ofFaults?: true;
-  /**
-   * Way to make one value of the measurements of all workers: their sum, the smallest or the largest; the parts of all by
-   * the wholes of all; or the sum for each member, and of these the least.
-   */
-  readonly merge: "sum" | "smallest" | "largest" | "share" | "least-member";
-  /** Parts of the network it is measured for as well, `<name>.<scope>`, and pairs of them, `<name>.<scope>.<scope>`. */
-  readonly scopes?: readonly string[];
-  /** The parts that the first and the second scope of a pair have, as verbs; the report then draws pairs as a matrix. */
-  readonly pairs?: readonly [by: string, to: string];
-  /**
-   * The way that is better in a comparison of runs, where its kind does not say: a count is not of things lost, or a ratio
-   * is better when lower. Changes are then shares of the baseline.
-   */
-  readonly better?: "lower" | "higher";
-  /** Smallest change that matters in a comparison, as a share of the baseline; only with `better`. @default 0.05 */
-  readonly threshold?: number;
-  /** A run below this is warned about, with the remedy. */
-  readonly expected?: { readonly min: number; readonly fix: string };
+/** A parsed metric with the checker that computes it, if any. */
+export interface Metric extends ParsedMetric {
+  readonly checker?: RegisteredChecker | undefined;
 }
 
-/** The parts of a system's definition that its metrics follow from. */
-export interface MeasuredSystem extends CheckedSystem {
-  /** Operations its connector offers; none where experiments describe their own. */
-  readonly operations: readonly string[];
-  /** The operations that change state. */
-  readonly writes?: readonly string[];
-  /** Metrics of the whole run that only this system has, by name. */
-  readonly metrics: Readonly<Record<string, SystemMetric>>;
-  /**
-   * Times of an operation besides its latency, by name, with the operations that have them: `inclusion` stands for the
-   * metrics `<operation>.inclusion.<percentile>`.
-   */
-  readonly times: Readonly<Record<string, readonly string[]>>;
-}
-
-/** A metric's name, taken apart. */
-export interface Metric {
-  readonly kind: MetricKind;
-  /** An operation, the subject of a checker's family of metrics, or the name of a metric of the whole run. */
-  readonly subject: string;
-  /** The checker that computes the metric. */
-  readonly checker?: BuiltInChecker | undefined;
-  /** The definition of a metric of the whole run. */
-  readonly definition?: Partial<MetricDefinition> | undefined;
-  /** Ordinal of the one member that it is of. */
-  readonly member?: number | undefined;
-  /** The quantity that is measured of an operation or of writes: `rate`, `success_ratio`, `latency`, or another time. */
-  readonly measure?: string | undefined;
-  readonly percentile?: PercentileName | undefined;
-  /** The same definition if connectors measure the metric. */
-  readonly own?: (Partial<MetricDefinition> & Pick<SystemMetric, "kind">) | undefined;
-  /** Parts of the network that a metric of the system's own is of. */
-  readonly scopes: readonly string[];
-  /** Name of the stages of the load that it is of. */
-  readonly stage?: string;
-}
-
-/** Name of a metric, or of an expression, where only the stages of this name are judged. */
+/** Returns the name of a metric or expression that is restricted to the load stages with the given name. */
 export const inStage = (metric: string, stage: string): string => `${metric} during ${stage}`;
 
 /** Parses the name of a metric. Returns undefined if the system has no such metric. */
@@ -135,14 +63,14 @@ export function parseMetric(name: string, system: MeasuredSystem, checkers = che
   return hasStages ? { ...metric, stage } : undefined;
 }
 
-/** Measures of an operation that are known of each single one. */
+/** The measures that are recorded for each operation, and can therefore be restricted to a stage. */
 const stagedMeasures = ["latency", "rate", "success_ratio"];
 
 const entryOf = <Value>(record: Readonly<Record<string, Value>>, key: string): Value | undefined =>
   Object.hasOwn(record, key) ? record[key] : undefined;
 
-/** Parses a metric of the whole run, which may be restricted to parts of the network. */
-function runMetric(name: string, system: MeasuredSystem, checkers: readonly BuiltInChecker[]): Metric | undefined {
+/** Parses a run-level metric, which may be restricted to parts of the network. */
+function runMetric(name: string, system: MeasuredSystem, checkers: readonly RegisteredChecker[]): Metric | undefined {
   const [subject = "", ...scopes] = name.split(".");
   const ofSystem = entryOf(system.metrics, subject);
   const checker = ofSystem === undefined ? checkers.find(({ metrics }) => Object.hasOwn(metrics, subject)) : undefined;
@@ -152,7 +80,11 @@ function runMetric(name: string, system: MeasuredSystem, checkers: readonly Buil
   return { kind: definition.kind, subject, checker, definition, own: definition.merge && definition, scopes };
 }
 
-function familyMetric(name: string, system: MeasuredSystem, checkers: readonly BuiltInChecker[]): Metric | undefined {
+function familyMetric(
+  name: string,
+  system: MeasuredSystem,
+  checkers: readonly RegisteredChecker[],
+): Metric | undefined {
   return checkers.flatMap((checker) => {
     const metric = checker.metricFamily?.parse(name, system);
     return metric === undefined ? [] : { ...metric, checker };
@@ -167,11 +99,11 @@ function operationMetric(name: string, { operations, times }: MeasuredSystem): M
   return member === undefined && operations.includes(subject) && measures.includes(measure) ? metric : undefined;
 }
 
-/** Names of the times that an operation has besides its latency. */
+/** Returns the names of the durations that are measured for an operation in addition to its latency. */
 const timesOf = (operation: string, times: MeasuredSystem["times"]): string[] =>
   Object.keys(times).filter((time) => times[time]?.includes(operation));
 
-/** Returns all metrics of the whole run that a system can have, by name. */
+/** Returns all run-level metrics that a system can have, by name. */
 export const runMetricsOf = (
   system: MeasuredSystem,
   checkers = checkersOf(system),

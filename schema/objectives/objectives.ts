@@ -1,11 +1,12 @@
 import { z } from "zod";
 import { Sample } from "../advice/fixes.ts";
 import { closestName, suggestionText } from "../advice/suggestion.ts";
+import type { MeasuredSystem } from "../checkers/measured-system.ts";
 import { logMetric, logPattern } from "../logs/member-logs.ts";
 import { promqlSchema } from "../observe/promql.ts";
 import { parseDuration, parseRate } from "../units.ts";
 import type { MetricKind } from "./metric-names.ts";
-import { inStage, type MeasuredSystem, metricForms, metricNames, parseMetric, runMetricsOf } from "./metrics.ts";
+import { inStage, metricForms, metricNames, parseMetric, runMetricsOf } from "./metrics.ts";
 
 const writtenBound = z.union([z.string(), z.number()]);
 

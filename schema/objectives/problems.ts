@@ -1,5 +1,6 @@
 import { sampleOf } from "../advice/field-advice.ts";
 import { type Finding, orMore } from "../advice/fixes.ts";
+import { rulesOfMetric } from "../checkers/experiment-rules.ts";
 import type { Edit } from "../errors.ts";
 import type { Experiment } from "../experiment.ts";
 import { occurrences } from "../faults/timing.ts";
@@ -115,7 +116,7 @@ function missingProblems(experiment: Experiment, system: AnySystem, { metric, pl
   const judged = judgedOperations(metric, system, sent);
   const drop = { [place]: null };
   const parsed = parseMetric(metric, system);
-  const ofChecker = parsed?.checker?.objectiveProblem?.(parsed, place, experiment, system);
+  const ofChecker = parsed && rulesOfMetric(parsed)?.objectiveProblem?.(parsed, place, experiment, system);
   if (ofChecker !== undefined) return [ofChecker];
   if (judged.length === 0) {
     return [{ rule: `${metric} cannot be measured in a ${system.title}.`, fix: drop }];
@@ -169,7 +170,7 @@ interface FewOperations {
 
 function fewOperations(experiment: Experiment, system: AnySystem, objective: Placed): FewOperations | undefined {
   const { metric } = objective;
-  const neededOf = parseMetric(metric, system)?.checker?.operationsNeeded;
+  const neededOf = rulesOfMetric(parseMetric(metric, system))?.operationsNeeded;
   const { needed, expected, remedies } =
     (neededOf !== undefined
       ? overWholeRun(experiment, system, objective, neededOf)

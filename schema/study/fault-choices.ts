@@ -1,5 +1,5 @@
-import { checkersOf } from "../../checkers/index.ts";
 import { yamlText } from "../advice/fixes.ts";
+import { experimentRulesOf } from "../checkers/experiment-rules.ts";
 import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems } from "../experiment-problems.ts";
@@ -194,7 +194,7 @@ function rolesOf(network: Experiment["network"], system: AnySystem): string[] {
 /** Returns how long a checker waits for the network to recover after the load, if one does. */
 export function recoveryWaitMs(experiment: Experiment): number | undefined {
   const system = systemOf(experiment.network);
-  return checkersOf(system)
+  return experimentRulesOf(system)
     .find(({ stall }) => stall)
     ?.stall?.waitMs(experiment, system);
 }

@@ -1,12 +1,11 @@
 import { z } from "zod";
-import type { CheckedSystem } from "../../checkers/index.ts";
 import type { Upgrade } from "../actions/upgrades.ts";
 import type { Finding } from "../advice/fixes.ts";
+import type { MeasuredSystem } from "../checkers/measured-system.ts";
 import type { Edit, Problem } from "../errors.ts";
 import type { FaultKind, MemberFaultKind } from "../faults/faults.ts";
 import type { networkLinks } from "../links/profiles.ts";
 import type { Validators } from "../network/validators.ts";
-import type { MeasuredSystem } from "../objectives/metrics.ts";
 import type { Endpoint } from "../run/spec.ts";
 import type { ChangingArrival } from "../workload/schedule.ts";
 
@@ -211,7 +210,7 @@ export interface SystemDefinition<
 /** Parts of a definition that experiments can describe. */
 export type Described = Pick<
   SystemDefinition<string, z.ZodType<AnySection<string>>, z.ZodType>,
-  "operations" | "writes" | "validators" | keyof CheckedSystem
+  "operations" | "writes" | "validators" | "linearizable" | "reportsDelivery" | "hasBlocks" | "judged"
 >;
 
 const noParameters = z.strictObject({}).prefault({});

@@ -101,9 +101,12 @@ function fieldsOf(schema: JsonSchema, path: string): string[] {
 
 /** Variations of the fields that experiments with the same system have. */
 async function variationsFor(example: unknown): Promise<Variation[]> {
-  const { experimentSchemas } = await module("schema/experiment.ts");
+  const { experimentSchema, experimentSchemas } = await module("schema/experiment.ts");
   const { system } = z.object({ network: z.object({ system: z.string() }) }).parse(example).network;
-  const schema = z.toJSONSchema(experimentSchemas[system], { io: "input", unrepresentable: "any" });
+  const schema = z.toJSONSchema(experimentSchema?.(system) ?? experimentSchemas[system], {
+    io: "input",
+    unrepresentable: "any",
+  });
   const variations = new Map(variationsOf(schema as JsonSchema).map((one) => [JSON.stringify(one), one])); // branches share fields
   return [...variations.values()];
 }
@@ -115,4 +118,6 @@ const answers: Readonly<Record<string, () => Promise<unknown>>> = {
 };
 const answer = answers[question];
 if (answer === undefined) throw new Error(`usage: ask-checkout.ts <folder> ${Object.keys(answers).join("|")}`);
+if (existsSync(join(root, "schema/checkers/registry.ts")))
+  (await module("checkers/index.ts")).registerBuiltInCheckers();
 process.stdout.write(`${JSON.stringify(await answer(), null, 2)}\n`);

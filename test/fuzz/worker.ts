@@ -2,6 +2,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { malformed } from "./mutations.ts";
 import { type ReaderName, readers } from "./readers.ts";
 import type { Told } from "./try.ts";
+import "../support/register-checkers.ts";
 
 const { reader, cases, first } = workerData as {
   readonly reader: ReaderName;

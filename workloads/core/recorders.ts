@@ -1,24 +1,24 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { BuiltInChecker, BuiltInRecorder, BuiltInRecording, DriverWorker } from "../../checkers/checker.ts";
-import { builtInCheckers } from "../../checkers/index.ts";
+import { registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
 import { checkerFile, type Progress, type RunSpec } from "../../schema/run/spec.ts";
 import type { Completed } from "./load.ts";
+import type { BuiltInRecorder, BuiltInRecording, DriverWorker, RecordingChecker } from "./recorder.ts";
 
 /**
  * Loads the checkers that can record in a run.
  *
  * @param folder The folder with the code of the project's own checkers. A checker without a file there records nothing.
  */
-export async function loadCheckers({ checkers = [] }: RunSpec, folder: string): Promise<BuiltInChecker[]> {
+export async function loadCheckers({ checkers = [] }: RunSpec, folder: string): Promise<RecordingChecker[]> {
   const files = checkers.map((name) => join(folder, checkerFile(name))).filter(existsSync);
   const modules = await Promise.all(files.map((file) => import(pathToFileURL(file).href)));
-  return [...builtInCheckers, ...modules.map((module) => module.default)];
+  return [...registeredBuiltInCheckers(), ...modules.map((module) => module.default)];
 }
 
 /** Starts the recorder of each checker in one worker, and combines them into one. */
-export async function startRecorders(checkers: readonly BuiltInChecker[], worker: DriverWorker) {
+export async function startRecorders(checkers: readonly RecordingChecker[], worker: DriverWorker) {
   const recorders = new Map<string, BuiltInRecorder>();
   for (const checker of checkers) {
     const recorder = await checker.record?.(worker);

@@ -1,7 +1,6 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { BuiltInChecker, BuiltInRecording } from "../../checkers/checker.ts";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
@@ -26,6 +25,7 @@ import { watchIdle } from "./idle.ts";
 import { type Completed, Load, type LoadObserver } from "./load.ts";
 import { all } from "./observers.ts";
 import { Recorder } from "./operation-stats.ts";
+import type { BuiltInRecording, RecordingChecker } from "./recorder.ts";
 import { loadCheckers, startRecorders } from "./recorders.ts";
 import { type Tables, writeTable } from "./tables.ts";
 import { type BeginTelemetry, loadTelemetry } from "./telemetry/load.ts";
@@ -95,7 +95,7 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
 }
 
 interface Session {
-  readonly checkers: readonly BuiltInChecker[];
+  readonly checkers: readonly RecordingChecker[];
   readonly connector: Connector;
   /** Values that are removed from failure messages. */
   readonly secrets: readonly string[];

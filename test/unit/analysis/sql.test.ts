@@ -58,12 +58,12 @@ describe("tables", () => {
   test("are as documented, every one of them", async () => {
     const { folder } = await made();
     const database = await opened(folder);
-    for (const [name, { columns }] of Object.entries(sqlTables)) {
+    for (const [name, { columns }] of Object.entries(sqlTables())) {
       const { rows } = await database.query(`SELECT column_name, column_type FROM (DESCRIBE ${name})`);
       expect(rows, name).toEqual(columns.map((column) => [column.name, column.type]));
     }
     const text = await readFile("docs/results.md", "utf8");
-    for (const [name, { columns }] of Object.entries(sqlTables)) {
+    for (const [name, { columns }] of Object.entries(sqlTables())) {
       expect(text).toContain(`## ${name}`);
       expect(columns.filter((column) => !text.includes(`| \`${column.name}\``))).toEqual([]);
     }

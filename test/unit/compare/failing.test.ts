@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { compareRuns } from "../../../analysis/compare/compare.ts";
 import { readRunRecord, recordOf as recordOfRun } from "../../../analysis/compare/runs.ts";
 import { renderComparison } from "../../../analysis/compare/text.ts";
-import { addChecker } from "../../../checkers/index.ts";
+import { addChecker } from "../../../schema/checkers/registry.ts";
 import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { analysed, temporaryFolder } from "../analysis/run.ts";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
 import { InputError } from "../../../schema/errors.ts";
-import { experimentSchemas } from "../../../schema/experiment.ts";
+import { experimentSchema } from "../../../schema/experiment.ts";
 import { networkSchema } from "../../../schema/keramik/network.ts";
 import { simulationSchema } from "../../../schema/keramik/simulation.ts";
 import { loadExperiment } from "../../../schema/load.ts";
@@ -59,7 +59,7 @@ const files = [
       const { network } = parse(readFileSync(`examples/${name}`, "utf8"), { logLevel: "error" }) as {
         network: { system: SystemName };
       };
-      return { files: [`examples/${name}`], schema: experimentSchemas[network.system] };
+      return { files: [`examples/${name}`], schema: experimentSchema(network.system) };
     }),
   ...[networkSchema, simulationSchema].map((schema) => ({
     files: ["test/fixtures/keramik/today-go.yaml", "test/fixtures/keramik/today-simulation.yaml"],

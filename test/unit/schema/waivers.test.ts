@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
-import { addChecker } from "../../../checkers/index.ts";
+import { addChecker } from "../../../schema/checkers/registry.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 
 function parsed(waive: readonly string[], objectives: readonly object[] = []) {

@@ -1,11 +1,12 @@
 import { afterAll, expect, test } from "vitest";
+import type { Judgement } from "../../../../analysis/checkers/judgement.ts";
 import { objectivesFor } from "../../../../analysis/fault-search/base-experiment.ts";
 import { seenIn } from "../../../../analysis/fault-search/run-findings.ts";
 import { renderReport } from "../../../../analysis/report/html/run-page.ts";
 import { renderMarkdown } from "../../../../analysis/report/markdown.ts";
 import { renderSummary } from "../../../../analysis/report/terminal.ts";
-import type { Checker, Judgement } from "../../../../checkers/checker.ts";
-import { addChecker } from "../../../../checkers/index.ts";
+import type { BuiltInChecker, Checker } from "../../../../checkers/checker.ts";
+import { addChecker } from "../../../../schema/checkers/registry.ts";
 import type { RunOptions } from "../../../support/results/results.ts";
 import { analysed, statesOf } from "../run.ts";
 import { supply } from "../validity-cases/changes.ts";
@@ -16,9 +17,9 @@ const definition = {
   metrics: { forks: { kind: "count", text: "heights with two blocks" } },
   violations: { fork: { description: "The chain forked.", metric: "forks", max: 0 } },
 } as const;
-afterAll(addChecker({ name: "forks", ...definition, judge: (run) => judge(run) }));
+afterAll(addChecker<BuiltInChecker>({ name: "forks", ...definition, judge: (run) => judge(run) }));
 afterAll(
-  addChecker({
+  addChecker<BuiltInChecker>({
     name: "recording",
     title: "Recording",
     metrics: {},
@@ -27,7 +28,7 @@ afterAll(
   }),
 );
 afterAll(
-  addChecker({
+  addChecker<BuiltInChecker>({
     name: "blocks",
     title: "Blocks",
     properties: { order: { title: "Blocks are in order" }, size: { title: "Blocks are small" } },

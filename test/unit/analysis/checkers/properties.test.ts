@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import type { BuiltInJudgement } from "../../../../analysis/checkers/judgement.ts";
 import { outcomeOf } from "../../../../analysis/checkers/properties.ts";
-import type { BuiltInJudgement } from "../../../../checkers/checker.ts";
 
 type Checker = Parameters<typeof outcomeOf>[0];
 type Requirements = Parameters<typeof outcomeOf>[2];

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { sampleOf } from "../../../../schema/advice/field-advice.ts";
 import { type PlacedProblem, parseOptions, problemsOf } from "../../../../schema/advice/zod-issues.ts";
-import { experimentSchemas } from "../../../../schema/experiment.ts";
+import { experimentSchema } from "../../../../schema/experiment.ts";
 import { isNode, type JsonSchema, writtenJsonSchema } from "../../../../schema/json-schema.ts";
 import { systemNames } from "../../../../schema/systems/index.ts";
 import { change, follow, type Written } from "./follow.ts";
@@ -34,7 +34,7 @@ const wrong = [null, "", "no such thing", `\${N}`, "$N", "yes", 7, -1, 2.5, 1e30
 test.each(systemNames())(
   "every field of %s that has a wrong value is told what was found and what to write",
   (system) => {
-    const schema = experimentSchemas[system];
+    const schema = experimentSchema(system);
     const json = writtenJsonSchema(schema);
     const complaints = (written: Written): PlacedProblem[] => {
       const { error } = schema.safeParse(written, parseOptions);

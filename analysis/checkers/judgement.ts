@@ -1,0 +1,64 @@
+import type { Span, Summary, TextTable } from "../../schema/results/summary.ts";
+import type { Html } from "../report/html/markup.ts";
+
+/** The result of a checker for one run. */
+export interface Judgement {
+  /** Values by metric name, in milliseconds, per second, or as a ratio or count. */
+  readonly metrics: Readonly<Record<string, number>>;
+  /** The evidence for each property that held: how much was observed, and where. A violation or a doubt overrides it. */
+  readonly held?: Readonly<Record<string, string>>;
+  /** Explains for a property why the design of the experiment cannot show it. The verdict lists it as not checked. */
+  readonly notChecked?: Readonly<Record<string, string>>;
+  /** The properties that have no meaning for this experiment. The verdict omits them. */
+  readonly notApplicable?: readonly string[];
+  readonly violations?: readonly Violation[];
+  /** Reasons why the checker could not judge the run. */
+  readonly unknown?: readonly Doubt[];
+  /** Doubts that do not affect the verdict. */
+  readonly warnings?: readonly Doubt[];
+  /** A sentence that states how much was checked, for the list of validity checks. */
+  readonly coverage: string;
+  /** A clause for the conclusion of the run, such as `of 637 acknowledged writes, none was lost`. */
+  readonly text?: string;
+  /** Tables for the terminal and the reports. */
+  readonly tables?: readonly TextTable[];
+  /** Draws the checker's section of the HTML report, or omits it with null. @default the text, the violations and the tables */
+  section?(summary: Summary): Html | null;
+}
+
+/** Evidence that the network broke a property. */
+export interface Violation {
+  /** A key of the checker's `violations`. */
+  readonly kind: string;
+  readonly text: string;
+  /** A short clause that completes "the run failed because". @default the description of the kind */
+  readonly cause?: string;
+  /** Milliseconds into the measure phase. The fault search tries the faults before that time first. */
+  readonly atMs?: number;
+  readonly proof?: TextTable;
+  /** The operations that prove the violation, for the timeline of the fault search. */
+  readonly operations?: readonly Span[];
+}
+
+/** A problem with the evidence, and its remedy. */
+export interface Doubt {
+  readonly text: string;
+  readonly fix: string;
+  /** The property that lacks evidence. @default all properties of the checker */
+  readonly property?: string;
+  /** The machine was too busy, so another run may have the evidence. */
+  readonly machine?: true;
+  /** The name of the check that reports the problem. @default the checker's own check */
+  readonly check?: string;
+}
+
+export interface BuiltInJudgement extends Judgement {
+  /** Replaces the titles of properties with those in the terms of this network. */
+  readonly titles?: Readonly<Record<string, string>>;
+  /** Explains why a metric has no value, or why its value proves nothing. */
+  explain?(metric: string): string | undefined;
+  /** The number of events that percentiles are taken over, by the subject of the metric. */
+  readonly samples?: Readonly<Record<string, number>>;
+  /** Adds the checker's own fields to summary.json. */
+  amend?(summary: Summary): Summary;
+}

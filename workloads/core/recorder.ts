@@ -1,0 +1,61 @@
+import type { Awaitable, RegisteredChecker } from "../../schema/checkers/definition.ts";
+import type { WorkerResult } from "../../schema/results/run-files.ts";
+import type { Progress, RunSpec } from "../../schema/run/spec.ts";
+import type { Clock } from "./clock.ts";
+import type { Connector } from "./connector.ts";
+import type { Completed } from "./load.ts";
+
+/** The part of a checker that runs in the drivers. */
+export interface RecordingChecker extends RegisteredChecker {
+  /** Starts recording in one worker, before the load. Returns undefined if the run has nothing to record. */
+  record?(worker: DriverWorker): Awaitable<BuiltInRecorder | undefined>;
+}
+
+/** The worker in which a recorder runs. */
+export interface Worker {
+  readonly spec: RunSpec;
+  readonly index: number;
+  /** Aborts when the run is stopped early. */
+  readonly stop: AbortSignal;
+}
+
+/** Collects the observations of one worker. */
+export interface Recorder<Observations = unknown> {
+  /** Receives every operation that has ended. It runs on the path of the load, so it must be fast. */
+  completed?(operation: Completed, isMeasured: boolean): void;
+  /** Waits for the network or queries it, after the cool-down. */
+  afterLoad?(): Promise<void>;
+  finish(): Awaitable<Recording<Observations>>;
+}
+
+/** The data that a worker delivers for one checker. */
+export interface Recording<Observations = unknown> {
+  /** Any value that JSON can represent. */
+  readonly observations: Observations;
+}
+
+/** A worker with the parts of the driver that built-in recorders use. */
+export interface DriverWorker extends Worker {
+  readonly connector: Connector;
+  /** The conductor's clock. */
+  readonly clock: Clock;
+  /** Aborts when the worker ends for any reason. */
+  readonly over: AbortSignal;
+  /** Returns the number of operations that never settled. */
+  hung(): number;
+}
+
+export interface BuiltInRecorder extends Omit<Recorder, "afterLoad" | "finish"> {
+  /** @param extraMs The unused part of the cool-down, which extends the recorder's own limit for waiting */
+  afterLoad?(extraMs?: number): Promise<void>;
+  /** Returns fields for the worker's progress report, about once a second. */
+  progress?(): Partial<Progress>;
+  finish(): Awaitable<BuiltInRecording>;
+}
+
+export interface BuiltInRecording extends Partial<Recording> {
+  /** Fields of worker.json. */
+  readonly result?: Partial<WorkerResult>;
+  /** Writers of further files, by file name. */
+  readonly files?: Readonly<Record<string, (path: string) => Promise<void>>>;
+}
