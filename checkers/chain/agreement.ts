@@ -5,9 +5,9 @@ import { type ChainRun, type Findings, listOf, timeOf } from "./run.ts";
 const shownHeights = 5;
 
 /**
- * Adds a violation if members gave different final answers at a height.
+ * Adds a violation if members finalized different blocks at the same height.
  *
- * @param context Clauses that are added to the text of the violation
+ * @param context Clauses to append to the violation message
  */
 export function judgeAgreement(run: ChainRun, blocks: FinalBlocks, context: readonly string[], found: Findings): void {
   const forked = blocks.heights.filter((height) => blocks.differ(height, "first") || blocks.differ(height, "last"));

@@ -2,7 +2,7 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Block } from "../../workloads/core/connector.ts";
 import { normalized } from "./transaction-watch.ts";
 
-/** Heights between two final blocks at which a member has no block. */
+/** A range of heights between two final blocks at which a member has no block. */
 export interface Gap {
   readonly member: number;
   readonly timeUs: number;
@@ -14,18 +14,21 @@ export interface Gap {
   readonly isProved: boolean;
 }
 
-/** Receives a block with the shared spelling of its hash. `isNew` is true the first time that any member returns it. */
+/** Receives a block with its canonical hash. `isNew` is true the first time that any member returns the block. */
 type BlockListener = (member: Endpoint, height: number, block: Block, isNew: boolean) => void;
 
-/** Combines the blocks that one worker reads from several members. */
+/** An index of the blocks that one worker reads from several members. */
 export class BlockIndex {
-  /** The heights at which members gave different final answers, or one member changed its answer. */
+  /** The heights at which members returned different final blocks, or a member changed its final block. */
   readonly conflicts = new Set<number>();
-  /** The first height at which members named different parents for one hash. */
+  /** The first height at which members reported different parents for the same block hash. */
   ambiguousHeight: number | undefined;
-  /** The first spelling of each hash, and the greatest height at which a member had the block's predecessor. */
+  /**
+   * The known blocks, by normalized hash. `hash` is the hash as it was first returned (the canonical form).
+   * `predecessor` is the greatest height at which a member had the preceding block.
+   */
   readonly #blocks = new Map<string, { readonly hash: string; readonly parent: string; predecessor: number }>();
-  /** The first final answer at each height. */
+  /** The first final block hash that was seen at each height. */
   readonly #finals = new Map<number, string>();
   readonly #gaps: Gap[] = [];
   readonly #listener: BlockListener | undefined;
@@ -34,7 +37,10 @@ export class BlockIndex {
     this.#listener = listener;
   }
 
-  /** Adds a block that was read, and returns its hash in the spelling that all members share. */
+  /**
+   * Adds a block and returns its canonical hash. Members may format the same hash differently, so the first format seen
+   * is used.
+   */
   add(member: Endpoint, height: number, block: Block): string {
     const known = this.#blocks.get(normalized(block.hash));
     const hash = known?.hash ?? block.hash;
@@ -59,7 +65,7 @@ export class BlockIndex {
     return this.#finals.has(height);
   }
 
-  /** Notes that a member had a block at `height` as the next one below the block `hash`. */
+  /** Records that, on some member, the closest block below the block `hash` was at `height`. */
   addPredecessor(hash: string, height: number): void {
     const block = this.#blocks.get(normalized(hash));
     if (block !== undefined) block.predecessor = Math.max(block.predecessor, height);
@@ -70,9 +76,13 @@ export class BlockIndex {
   }
 
   /**
-   * Separates empty heights from holes in a member's storage. A hash covers all earlier blocks, so a gap is a hole if any member had
-   * a block inside it below the same hash. State sync leaves such holes. A gap that is neither proved nor a hole is a break:
-   * nothing shows that the block above it builds on the earlier ones.
+   * Groups the gaps by cause. A block hash commits to all earlier blocks, so if another member had a block inside a gap
+   * and below the same hash, the data is missing rather than empty.
+   *
+   * - `empty`: the chain has no blocks at these heights.
+   * - `holes`: the member's storage lacks the blocks, as after a state sync.
+   * - `pruned`: the member may have pruned the blocks.
+   * - `breaks`: there is no evidence that the block above the gap builds on the earlier blocks.
    */
   classifyGaps(): Partial<Record<"empty" | "holes" | "breaks" | "pruned", Gap[]>> {
     const isHole = ({ above, from }: Gap) => (this.#blocks.get(normalized(above))?.predecessor ?? -1) >= from;

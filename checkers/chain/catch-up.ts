@@ -11,16 +11,19 @@ export interface MemberProgress {
   readonly endpoint: Endpoint;
   readonly timeline: Timeline;
   readonly lag: number;
-  /** Infinity if the member did not catch up. */
+  /** The longest time that the member needed to catch up, in milliseconds, or infinity if it never did. */
   readonly catchUpMs: number;
-  /** The height in which the member was behind at the end. */
+  /** The kind of height (head or final) in which the member was still behind at the end of the run. */
   readonly behindIn: Measure | undefined;
 }
 
 type Measure = "head" | "final";
 type Heights = Pick<Sighting, Measure>;
 
-/** Returns the greatest heights that members reported at a time. They can be lower than earlier ones. */
+/**
+ * Returns the greatest head and final height that members reported at the given time. The heights can decrease over
+ * time.
+ */
 function highestAt({ timelines }: ChainRun, atMs = never): Heights {
   const sightings = timelines.map((timeline) => timeline.at(atMs));
   return {
@@ -30,8 +33,9 @@ function highestAt({ timelines }: ChainRun, atMs = never): Heights {
 }
 
 /**
- * Measures the progress of each member. A member must reach the heights that the network had when the load ended, and must not stand
- * still while the network advances afterwards. The head counts as well as the final height, which may move only once per epoch.
+ * Measures the progress of each member. A member must reach the heights that the network had when the load ended, and
+ * must not stall while the network advances afterward. The head is checked in addition to the final height, which may
+ * advance only once per epoch.
  */
 export function progressOf(run: ChainRun): MemberProgress[] {
   const { all, settings } = run;
@@ -39,7 +43,7 @@ export function progressOf(run: ChainRun): MemberProgress[] {
   const afterLoad = highestAt(run, all.waitFromMs);
   const inMiddle = highestAt(run, middleOfWait(all));
   const isComplete = hasWaitedInFull(run, all);
-  // With finality by depth, the final height follows from the head.
+  // With depth-based finality, the final height is derived from the head.
   const measures: Measure[] = settings.depth > 0 ? ["head"] : ["final", "head"];
   return run.spec.endpoints.map((endpoint, place) => {
     const timeline = run.timelines[place] as Timeline;
@@ -58,12 +62,15 @@ export function progressOf(run: ChainRun): MemberProgress[] {
   });
 }
 
-/** A member is behind while it lacks a block that another member had a second earlier. The second absorbs the polling interval. */
+/**
+ * Returns a member's largest lag, in blocks, and its longest catch-up time. A member counts as behind while it lacks a
+ * block that another member had a second earlier. This tolerance covers the polling interval.
+ */
 function lagOf(run: ChainRun, { ordinal }: Endpoint, timeline: Timeline): Pick<MemberProgress, "lag" | "catchUpMs"> {
   const { heads } = run;
   const slackMs = Math.max(1_000, 2 * pollEveryMs(run.spec.endpoints.length));
   const releases = releasesOf(run.faults, ordinal);
-  // A chain with a large first height has no blocks below it.
+  // If the chain starts at a large initial height, the heights below it do not count as lag.
   const floor = run.all.startHeight === 0 ? run.startHeight : 0;
   let lag = 0;
   let catchUpMs = 0;
@@ -86,7 +93,7 @@ function lagOf(run: ChainRun, { ordinal }: Endpoint, timeline: Timeline): Pick<M
   return { lag, catchUpMs };
 }
 
-/** Adds the members that did not catch up to the findings: as a violation if that is certain, and otherwise as a doubt. */
+/** Reports the members that did not catch up: as a violation if that is certain, and otherwise as an unknown result. */
 export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], found: Findings): void {
   const stuck: MemberProgress[] = [];
   for (const member of members) {

@@ -5,14 +5,20 @@ import type { Observed } from "./read.ts";
 import { chainTables } from "./tables.ts";
 import { chainTerms, propertyTitles } from "./terms.ts";
 
-/** Returns the time between two requests for a member's height. All members together get at most 100 per second. */
+/**
+ * Returns the interval at which each member's height is polled, in milliseconds. The total rate is at most 100 polls
+ * per second.
+ */
 export const pollEveryMs = (members: number): number => Math.max(200, 10 * members);
 const defaultSettleMs = 60_000;
-/** The time for reading the last blocks after the wait. */
+/** The time limit for reading the last blocks after the settle period (the wait that follows the load). */
 export const finishLimitMs = 15_000;
-/** A height that a member reports this soon after it has started to answer may be old, and is no evidence of progress. */
+/**
+ * The grace period after a member starts responding. A height reported within it may be stale and does not count as
+ * progress.
+ */
 export const returningMs = 1_000;
-/** The prefix of the hash that stands for "no entry" at a position of a log. */
+/** The prefix of the placeholder hash for a position at which a replicated log has no entry. */
 export const noEntryPrefix = "none@";
 
 const transactionsOf = ({ judged, writes = [] }: MeasuredSystem) => judged?.lost_transactions ?? writes;

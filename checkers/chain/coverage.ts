@@ -6,17 +6,23 @@ import type { Timeline } from "./heights.ts";
 import { type ChainRun, type Findings, fixes, lastErrorAt, listOf, podOf, timeOf } from "./run.ts";
 import { never } from "./wait.ts";
 
-/** The share of the run's final heights that must have been compared. */
+/** The minimum fraction of the run's final heights that must have been compared. */
 const leastCompared = 0.9;
-/** A fork can heal unnoticed while a member finalizes this many times, for this long, and none of its blocks is read. */
+/**
+ * If none of a member's blocks is read while its final height rises more often and for longer than this, a fork could
+ * heal undetected.
+ */
 const mostUnread = { rises: 4, ms: 5_000 };
-/** The same is true of a member that does not answer for this long. Until this long after a fault, that is expected. */
+/**
+ * The longest time that a member may be unresponsive before a fork could heal undetected. An outage that starts within
+ * this time after a fault is expected.
+ */
 const longestSilenceMs = 10_000;
 
 /**
- * Adds the evidence that members agree, or the reason why too little was compared.
+ * Records the evidence that members agree, or the reason why too few blocks were compared.
  *
- * @returns a clause that states how much was compared
+ * @returns a clause that states how many blocks were compared
  */
 export function judgeCoverage(
   run: ChainRun,
@@ -78,7 +84,7 @@ function whyTooFew(run: ChainRun, blocks: FinalBlocks, members: readonly MemberP
     const knowsEmptyHeights = run.settings.isLog || all.chain_gaps.rows > 0;
     return { text, fix: knowsEmptyHeights ? fix : `${fix} ${fixes.empty}` };
   }
-  // A hash covers all earlier blocks, so one recent block of a member is enough.
+  // A block hash commits to all earlier blocks, so comparing one recent block per member is enough.
   const recentFrom = Math.max(all.target - (1 - leastCompared) * total, total > 0 ? start + 1 : 0);
   const recent = compared.filter((height) => height >= recentFrom);
   const unchecked = caughtUp
@@ -89,7 +95,10 @@ function whyTooFew(run: ChainRun, blocks: FinalBlocks, members: readonly MemberP
   return { text: `no recent ${terms.block} of ${names} could be compared${lastErrorAt(run, unchecked)}.`, fix };
 }
 
-/** Finds a time in which a member could have forked and rejoined unnoticed. The entries of a log are all read again instead. */
+/**
+ * Finds a period in which a member could have forked and rejoined undetected. Replicated logs are exempt because all of
+ * their entries are reread.
+ */
 function whyUnobserved(run: ChainRun, members: readonly MemberProgress[]): Advice | undefined {
   if (run.settings.isLog) return undefined;
   const readsOf = finalReadTimes(run);
@@ -109,7 +118,10 @@ function whyUnobserved(run: ChainRun, members: readonly MemberProgress[]): Advic
 
 type Period = { readonly fromMs: number; readonly toMs: number };
 
-/** Returns the times at which each member returned a final block above all that it had returned before, by ordinal. */
+/**
+ * Returns, by member ordinal, the times at which the member returned a final block higher than any that it had returned
+ * before.
+ */
 function finalReadTimes({ all }: ChainRun): Map<number, number[]> {
   const { rows, data } = all.chain_blocks;
   const times = new Map<number, number[]>();

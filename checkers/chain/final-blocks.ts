@@ -2,13 +2,16 @@ import { noEntryPrefix } from "./checker.ts";
 import type { ChainTable } from "./read.ts";
 import type { ChainRun } from "./run.ts";
 
-/** The first and the latest final answer of each member at one height, as row numbers or -1. Gaps follow the rows of blocks. */
+/**
+ * The row numbers of each member's first and latest final result at one height, or -1. Gap rows are numbered after the
+ * block rows.
+ */
 interface Finals {
   readonly first: Int32Array;
   readonly last: Int32Array;
 }
 
-/** A member's final answer at a height. */
+/** The final block that a member returned for a height, or its confirmation that the height has no block. */
 export interface FinalAnswer {
   readonly member: number;
   readonly height: number;
@@ -17,18 +20,19 @@ export interface FinalAnswer {
   readonly hash: string;
 }
 
-/** The members that gave one answer at a height, by their places in the run's endpoints. */
+/** A group of members that have the same block at a height. `places` holds their indexes in the run's endpoints. */
 export interface Branch {
   readonly hash: string;
   readonly places: readonly number[];
 }
 
-/** The code of the answer "no block" among the codes of hashes. */
+/** The dictionary code that represents "no block" in the hash column. */
 const emptyCode = -1;
 
 /**
- * Returns the height of each block, by the code of its hash. Some chains answer for an empty height with the previous block, so it is
- * the lowest height at which the hash was read. The hash that stands for a missing entry has no height.
+ * Returns the height of each block, indexed by the dictionary code of its hash. Some chains return the previous block
+ * for an empty height, so the result is the lowest height at which the hash was read. The placeholder for a missing log
+ * entry gets -1.
  */
 export function heightsOfBlocks({ rows, data, texts }: ChainTable<"chain_blocks">): Float64Array {
   const heights = Float64Array.from(texts.hash, (hash) => (hash.startsWith(noEntryPrefix) ? -1 : Infinity));
@@ -41,16 +45,16 @@ export function heightsOfBlocks({ rows, data, texts }: ChainTable<"chain_blocks"
 
 export const shortHash = (hash: string): string => (hash.length > 14 ? `${hash.slice(0, 12)}…` : hash || "none");
 
-/** The final answers of all members, by height. An answer is a block, or the proof that the height has none. */
+/** The final results of all members, by height. A result is either a block or proof that the height has no block. */
 export class FinalBlocks {
-  /** The heights with a final answer, in rising order. */
+  /** The heights that have a final result, in ascending order. */
   readonly heights: readonly number[];
-  /** The times that a member changed its final answer. */
+  /** Every case in which a member changed its final result for a height. */
   readonly changes: { readonly before: FinalAnswer; readonly after: FinalAnswer }[] = [];
   readonly #run: ChainRun;
   readonly #finals = new Map<number, Finals>();
   readonly #heightOf: Float64Array;
-  /** The members whose latest block at a height is not final, and differs from the final block of some member. */
+  /** By height, the members whose latest block there is not final and matches no member's final block. */
   readonly #dissenters = new Map<number, Set<number>>();
 
   constructor(run: ChainRun) {
@@ -81,17 +85,20 @@ export class FinalBlocks {
     this.heights = [...this.#finals.keys()].sort((one, other) => one - other);
   }
 
-  /** Returns the hash that most members ended with at a height, or an empty string if they have no block there. */
+  /**
+   * Returns the hash that most members had at a height at the end of the run, or an empty string if they had no block
+   * there.
+   */
   hashAt(height: number): string | undefined {
     return this.branchesAt(height, "last")[0]?.hash;
   }
 
-  /** Returns whether a member gave a final answer at a height. */
+  /** Returns whether a member returned a final result for a height. */
   has(place: number, height: number): boolean {
     return (this.#finals.get(height)?.last[place] ?? -1) >= 0;
   }
 
-  /** Returns the number of members that gave a final answer at a height. */
+  /** Returns the number of members that returned a final result for a height. */
   readers(height: number): number {
     return this.#finals.get(height)?.last.reduce((sum, row) => sum + Number(row >= 0), 0) ?? 0;
   }
@@ -101,12 +108,12 @@ export class FinalBlocks {
     return row === -1 ? undefined : this.#answer(row, height);
   }
 
-  /** Returns true if a member ended with another block at a height, which was not final yet. */
+  /** Returns true if a member's last block at a height was not final and differed from the final block. */
   dissents(place: number, height: number): boolean {
     return this.#dissenters.get(height)?.has(place) === true;
   }
 
-  /** Groups members by their first or last answer, the largest group first. */
+  /** Groups members by their first or last result at a height, largest group first. */
   branchesAt(height: number, which: keyof Finals): Branch[] {
     const groups = new Map<number, number[]>();
     this.#finals.get(height)?.[which].forEach((row, place) => {
@@ -117,7 +124,10 @@ export class FinalBlocks {
       .sort((one, other) => other.places.length - one.places.length);
   }
 
-  /** Returns true if the members' first or last answers at a height differ. A fork that healed shows only in the first answers. */
+  /**
+   * Returns true if the members' first or last results at a height differ. A fork that has healed is visible only in
+   * the first results.
+   */
   differ(height: number, which: keyof Finals): boolean {
     const rows = this.#finals.get(height)?.[which] ?? new Int32Array();
     const code = this.#codeOf(rows.find((row) => row >= 0) ?? -1);

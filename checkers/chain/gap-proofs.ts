@@ -10,16 +10,17 @@ import {
 const mostAttempts = 3;
 
 /**
- * Proves that heights of a member's final chain are empty.
+ * Verifies that heights in a member's final chain are empty.
  *
- * "No block" alone can also mean that the block is pruned or not yet indexed. The hash of a block's parent settles that. Without it,
- * the answer counts only if the member returned a higher final block before it, and a lower block after it.
+ * A "no block" response can also mean that the block was pruned or is not indexed yet. The parent hash of the next
+ * block resolves that. Without a parent hash, the response is trusted only if the member returned a higher final block
+ * just before it and a lower block just after it.
  */
 export class GapProofs {
   readonly #member: WatchedMember;
   readonly #blocks: MemberBlocks;
   readonly #context: BlocksContext;
-  /** The failed attempts, by the height above the gap. */
+  /** The number of failed attempts for each gap, keyed by the height above the gap. */
   readonly #attempts = new Map<number, number>();
 
   constructor(member: WatchedMember, blocks: MemberBlocks, context: BlocksContext) {
@@ -28,7 +29,10 @@ export class GapProofs {
     this.#context = context;
   }
 
-  /** Examines the heights below each block that has become final. A gap that cannot be decided yet remains for the next call. */
+  /**
+   * Examines the heights below each block that has become final. Gaps that cannot be decided yet are retried on the
+   * next call.
+   */
   async proveAll(): Promise<void> {
     const { gapTops } = this.#blocks;
     for (const [top, parent] of [...gapTops]) {
@@ -67,8 +71,9 @@ export class GapProofs {
   }
 
   /**
-   * Handles a block below which a member has nothing, although it once had blocks there. It may have pruned them, unless its head had
-   * fallen below them: the member has then started a new chain, or has synchronized from a snapshot.
+   * Handles the case that a member no longer has any blocks below `top`, although it once did. The member may have
+   * pruned them. If its head had dropped below them, however, it has started a new chain or synchronized from a
+   * snapshot.
    */
   #acceptBreak(top: number): void {
     const blocks = this.#blocks;
@@ -78,7 +83,7 @@ export class GapProofs {
     if (heights.some((height) => blocks.hasShown(height))) this.#accept(from, top - 1, isProved);
   }
 
-  /** Returns true if a height between a block and the next lower one is queued. */
+  /** Returns true if any height between a block and the next lower block is still queued for reading. */
   #isStillReading(top: number, below = top - longestGap): boolean {
     for (let height = top - 1; height >= below; height -= 1) if (this.#blocks.queue.get(height)) return true;
     return false;

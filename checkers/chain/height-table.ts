@@ -4,14 +4,16 @@ import { type ChainRun, timeOf } from "./run.ts";
 
 const mostRows = 10;
 
-/** A member, and the height of it that stood still. */
+/** A stalled member. `measure` indicates whether its head or its final height stopped advancing. */
 export interface StalledMember {
   readonly pod: string;
   readonly timeline: Timeline;
   readonly measure: "head" | "final";
 }
 
-/** Returns a table of the heights that members had at a time, and since when each had stood still or been unreachable. */
+/**
+ * Returns a table of the members' heights at the given time, including when each member stalled or became unreachable.
+ */
 export function heightTable(
   run: ChainRun,
   caption: string,

@@ -1,7 +1,7 @@
 import { returningMs } from "./checker.ts";
 import type { ChainTable } from "./read.ts";
 
-/** The heights of one member from a time on. */
+/** The state and heights of one member, valid from `atMs` until the next sample. */
 export interface Sighting {
   readonly atMs: number;
   readonly state: string;
@@ -10,7 +10,7 @@ export interface Sighting {
   readonly problem: string;
 }
 
-/** Returns the index of the first of some sorted values that meets a condition, or their number. */
+/** Returns the first index for which the predicate holds, using binary search, or `length` if there is none. */
 function firstIndex(length: number, holds: (index: number) => boolean): number {
   let low = 0;
   let high = length;
@@ -22,9 +22,12 @@ function firstIndex(length: number, holds: (index: number) => boolean): number {
   return low;
 }
 
-/** The greatest height that any member had reported, over time. */
+/** The greatest height that any member has reported, as a function of time. */
 export class Peak {
-  /** A step is not live if its member had only just started to answer, so that the block may be much older. */
+  /**
+   * The increases of the height. `isLive` is false if the member had only just started responding, so the block may be
+   * much older.
+   */
   readonly steps: { readonly atMs: number; readonly height: number; readonly isLive: boolean }[] = [];
 
   constructor(tables: readonly ChainTable<"chain_heads">[], column: "head" | "final") {
@@ -45,7 +48,10 @@ export class Peak {
       if (step.height > (this.steps.at(-1)?.height ?? -1)) this.steps.push(step);
   }
 
-  /** The times between two steps. The first step is only the height at which the watch began. */
+  /**
+   * The intervals between consecutive steps. The first step is skipped because it is only the height at which
+   * monitoring started.
+   */
   get intervalsMs(): number[] {
     return this.steps.slice(2).map(({ atMs }, index) => atMs - (this.steps[index + 1]?.atMs ?? 0));
   }
@@ -56,7 +62,7 @@ export class Peak {
     );
   }
 
-  /** Returns when a height was first reported, or infinity. */
+  /** Returns the time at which a height was first reported, or infinity if it was never reached. */
   reachedAtMs(height: number): number {
     const index = firstIndex(this.steps.length, (one) => (this.steps[one]?.height ?? 0) >= height);
     return this.steps[index]?.atMs ?? Number.POSITIVE_INFINITY;
@@ -68,7 +74,7 @@ export class Timeline {
   readonly #table: ChainTable<"chain_heads">;
   readonly #rows: number[] = [];
 
-  /** Splits the rows of one worker by the ordinal of the member. */
+  /** Splits one worker's rows by member, and returns a function that looks up a timeline by ordinal. */
   static of(table: ChainTable<"chain_heads">): (ordinal: number) => Timeline {
     const timelines: Timeline[] = [];
     const timelineOf = (ordinal: number): Timeline => (timelines[ordinal] ??= new Timeline(table));
@@ -88,7 +94,7 @@ export class Timeline {
     for (let index = 0; index < this.length; index += 1) yield this.sighting(index);
   }
 
-  /** Before its first sighting, a member is silent. */
+  /** Returns the sample at an index. A member counts as `silent` (unresponsive) before its first sample. */
   sighting(index: number): Sighting {
     const { data, texts } = this.#table;
     const row = this.#rows[index] ?? -1;

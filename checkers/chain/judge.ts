@@ -29,7 +29,7 @@ type Run = Pick<
   "spec" | "experiment" | "faults" | "measureFromMs" | "startAtMs" | "workers" | "objectives" | "observations"
 >;
 
-/** Judges each property of a chain or a replicated log. */
+/** Evaluates each property of a chain or a replicated log. */
 export function judge(analyzed: Run, settings: ChainRun["settings"]): BuiltInJudgement {
   const { experiment, spec } = analyzed;
   const run = chainRunOf(analyzed, settings);
@@ -53,8 +53,8 @@ export function judge(analyzed: Run, settings: ChainRun["settings"]): BuiltInJud
   found.tables.push(membersTable(run, members, blocks));
   const reorgs = measureReorgs(run, found);
 
-  // While members are on different branches, there is no single chain to catch up with or to look up transactions in.
-  // The entries of a log are still looked up, because a replaced entry usually means that acknowledged ones were lost.
+  // While members are on different branches, there is no single chain against which to check catch-up or transactions.
+  // Log entries are still looked up, because a replaced entry usually means that acknowledged entries were lost.
   const isSplit = blocks.heights.some((height) => blocks.differ(height, "last"));
   const isReread = settings.isLog && run.all.unreadEntries === undefined && !run.all.isInterrupted;
   const lookup = new TransactionLookup(run, blocks, lostHeights);
@@ -99,7 +99,8 @@ function chainRunOf(
   const endpoints = honestMembers(spec.endpoints);
   const heights = workers.map(({ chain_heads }) => chain_heads);
   const timelineOf = Timeline.of(all.chain_heads);
-  // A chain can begin at any height. Nothing exists below the lowest head that was reported and the lowest block that was read.
+  // A chain can start at any height, so its first height is taken to be the lowest reported head or the lowest block
+  // that was read.
   const lowestOf = (heights: Float64Array) =>
     heights.reduce((least, one) => (one > 0 ? Math.min(least, one) : least), 2 ** 53);
   const first = Math.min(lowestOf(all.chain_heads.data.head), lowestOf(all.chain_blocks.data.height));
@@ -119,7 +120,10 @@ function chainRunOf(
   };
 }
 
-/** Marks properties that a fork prevents from being judged. The fork fails the run, unless the experiment waives agreement. */
+/**
+ * Marks the properties that cannot be evaluated because of a fork. The fork fails the run unless the experiment waives
+ * agreement.
+ */
 function skip(properties: readonly Property[], waive: readonly string[] | undefined, found: Findings): void {
   const text = "the members ended on different branches";
   for (const property of properties) {
@@ -137,7 +141,7 @@ function whyNoValue({ terms }: ChainRun, metric: string, isSplit: boolean, { met
   return subject === "finality_gap" ? `the ${terms.chain} halted and never resumed` : "a member did not catch up";
 }
 
-/** Lists all members of a small network, and the slowest ones of a large network. */
+/** Returns a table of all members, or of those with the largest lag if the network is large. */
 function membersTable({ terms }: ChainRun, members: readonly MemberProgress[], blocks: FinalBlocks): TextTable {
   const rows = members.map((member, place) => ({ ...member, place }));
   const isCut = rows.length > mostMemberRows;

@@ -3,8 +3,8 @@ import { readsAtOnce } from "./member-blocks.ts";
 import type { MemberWatch } from "./member-watch.ts";
 
 /**
- * Reads positions of a replicated log again, because an entry does not cover the earlier ones as a hash does. A log is never pruned,
- * so "no entry" is recorded as an answer, and compared like an entry.
+ * Rereads positions of a replicated log. Unlike a block hash, a log entry does not commit to earlier entries, so each
+ * one must be checked. Logs are never pruned, so "no entry" is recorded and compared like any other result.
  *
  * @returns the number of positions that could not be read
  */

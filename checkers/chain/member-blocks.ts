@@ -6,19 +6,22 @@ import type { BlockIndex } from "./block-index.ts";
 import { type QueuedRead, type ReadBlock, ReadQueue, type Walk } from "./read-queue.ts";
 import type { ChainLog } from "./rows.ts";
 
-/** The number of concurrent requests for blocks to one member. */
+/** The maximum number of concurrent block requests to one member. */
 export const readsAtOnce = 4;
-/** The longest range of heights without a block that can be recognized. */
+/** The longest range of empty heights that can be recognized. */
 export const longestGap = 1_024;
-/** After this many heights that were not read before, newer blocks take precedence. */
+/** The number of unread heights to fetch in one round, after which newer blocks take precedence. */
 const readsPerRound = 64;
-/** A height below a readable block is given up after this many attempts, which take about 7 s. */
+/** The maximum number of attempts for a height below a readable block. The attempts take about 7 s in total. */
 const mostAttempts = 7;
-/** A height above the last readable block may only be indexed late. It is tried longer, and near the head without a limit. */
+/**
+ * Retry limits for heights above the last readable block, which may simply not be indexed yet. They get more attempts,
+ * and unlimited attempts within `heights` of the head.
+ */
 const lateIndex = { mostAttempts: 20, heights: 16 };
-/** A walk passes at most this many heights that cannot be read. */
+/** The maximum number of unreadable heights that a {@link Walk} may skip. */
 const mostWalkFailures = 8;
-/** Stands for the answer "no block" among the hashes. */
+/** The placeholder that is stored instead of a hash when a member has no block at a height. */
 export const noBlock = "";
 
 /** The current state of the member whose blocks are read. */
@@ -34,7 +37,7 @@ export interface BlocksContext {
   readonly reader: BlockReader;
   readonly clock: Clock;
   readonly index: BlockIndex;
-  /** The word for a height in messages. */
+  /** The term to use for a height in messages ("height" or "position"). */
   readonly heightTerm: string;
   /** Reorgs are recorded only if the log has a table for them. */
   readonly log: Pick<ChainLog, "chain_blocks"> & Partial<ChainLog>;
@@ -45,9 +48,10 @@ export type Answer = Block | "absent" | "failed";
 /**
  * Reads the blocks of one member.
  *
- * Below every new or replaced block, it reads downward until a block has the hash that it had before. A hash covers all earlier
- * blocks, so that walk finds every replaced block. A block counts as final only if it was requested after the member had reported it
- * as final; a hash from before a missed reorg is therefore never mistaken for a fork.
+ * After every new or replaced block, the reader walks down the chain until it finds a block whose hash is unchanged. A
+ * block hash commits to all earlier blocks, so this walk finds every replaced block. A block counts as final only if it
+ * was requested after the member reported it as final. A hash from before an unobserved reorg is therefore never
+ * mistaken for a fork.
  */
 export class MemberBlocks {
   /** The lowest height to read. */
@@ -55,24 +59,27 @@ export class MemberBlocks {
   readonly queue = new ReadQueue();
   /** The final blocks that may have empty heights below them, with the hash of their parent if it is known. */
   readonly gapTops = new Map<number, string | undefined>();
-  /** The last error for a block. */
+  /** The most recent error from a block request. */
   problem: string | undefined;
   /** The greatest height at which a final block was read. */
   highestFinal = -1;
-  /** True if the member's head has fallen below all heights that are read. */
+  /** True if the member's head has dropped below `base`. */
   wasReset = false;
-  /** True once a height between two blocks had no block of its own. */
+  /** True once an empty height has been seen between two blocks. */
   hasEmptyHeights = false;
-  /** Makes every block that is read a row of the log, also if it is unchanged. */
+  /** If true, every block that is read is logged, even if it is unchanged. */
   logsRepeats = false;
   readonly #member: WatchedMember;
   readonly #context: BlocksContext;
-  /** The latest answer, and whether it was given as final, by height above the base. */
+  /**
+   * The latest hash at each height, and whether it was read as final. Both arrays are indexed by the offset from
+   * `base`.
+   */
   readonly #hashes: string[] = [];
   readonly #isFinal: boolean[] = [];
-  /** True for each height above the base at which a block was ever read. */
+  /** Whether a block was ever read at each height, indexed by the offset from `base`. */
   readonly #shown: boolean[] = [];
-  /** All heights up to these have been queued once, and once as final. */
+  /** The greatest height that has been queued for a first read, and for a reread as a final block. */
   #queuedUpTo: number;
   #queuedFinalUpTo: number;
   /** The blocks that were replaced since the last reorg was logged. */
@@ -86,7 +93,7 @@ export class MemberBlocks {
     this.#queuedFinalUpTo = base - 1;
   }
 
-  /** Returns the latest answer at a height: a hash, {@link noBlock}, or undefined if there was none. */
+  /** Returns the latest result for a height: a hash, {@link noBlock}, or undefined if the height has not been read. */
   hashAt(height: number): string | undefined {
     return this.#hashes[height - this.base];
   }
@@ -99,14 +106,14 @@ export class MemberBlocks {
     return this.#shown[height - this.base] === true;
   }
 
-  /** Returns the nearest height below this one that has a block, or the block with this hash. */
+  /** Returns the closest lower height that has a block. If `hash` is given, only a block with that hash matches. */
   blockBelow(height: number, hash?: string): number | undefined {
     for (let lower = height - 1; lower >= Math.max(this.base, height - longestGap - 1); lower -= 1)
       if (hash === undefined ? this.hashAt(lower) : this.hashAt(lower) === hash) return lower;
     return undefined;
   }
 
-  /** Returns the height of a block's parent, if that has been read from this member. */
+  /** Returns the height of a block's parent, if the parent has been read from this member. */
   parentBelow(height: number, parent: string | undefined): number | undefined {
     const hash = parent === undefined ? undefined : this.#context.index.spellingOf(parent);
     return hash === undefined ? undefined : this.blockBelow(height, hash);
@@ -118,14 +125,17 @@ export class MemberBlocks {
     return false;
   }
 
-  /** Queues the head and the latest readable block, which can be replaced while the height stays the same. */
+  /**
+   * Queues the head and the latest readable block for rereading, because they can be replaced without a change in
+   * height.
+   */
   verifyHead(head: number): void {
     if (head >= this.base) this.queue.add(head);
     const latest = this.blockBelow(head + 1);
     if (latest !== undefined) this.queue.add(latest);
   }
 
-  /** Reads the heights up to the head that were not read yet, and those that are queued. */
+  /** Reads all unread heights up to the head, as well as any queued heights. */
   async readNew(head: number): Promise<void> {
     this.#queuedUpTo = Math.min(this.#queuedUpTo, Math.max(head, this.base - 1));
     if (head > this.#queuedUpTo) this.queue.add(head);
@@ -133,7 +143,7 @@ export class MemberBlocks {
     await this.readQueued(head);
   }
 
-  /** Reads the blocks again that have become final since they were read. */
+  /** Rereads the blocks that have become final since they were last read. */
   async readFinal(head: number): Promise<void> {
     const final = Math.max(this.#member.readsAsFinal, this.base - 1);
     this.#queuedFinalUpTo = Math.min(this.#queuedFinalUpTo, final);
@@ -165,7 +175,7 @@ export class MemberBlocks {
     }
   }
 
-  /** Stores an answer, and queues the reads that follow from it. */
+  /** Stores the result of a block request and queues any follow-up reads. */
   accept(height: number, received: Answer, isFinal: boolean): void {
     const queued = this.queue.take(height) ?? { failures: 0, dueUs: 0 };
     const { walk } = queued;
@@ -173,7 +183,7 @@ export class MemberBlocks {
       this.#acceptBlock(height, received, isFinal, walk);
       return;
     }
-    // Some chains return an error for an empty height, and there is no block between a block and its parent.
+    // Some chains return an error for an empty height. A height between a block and its parent is known to be empty.
     const answer = height > (walk?.parentHeight ?? height) ? "absent" : received;
     const known = this.hashAt(height);
     const isRemoved = answer === "absent" && known !== undefined && known !== noBlock;
@@ -195,7 +205,7 @@ export class MemberBlocks {
     }
   }
 
-  /** Logs a final answer that is not a block. */
+  /** Stores and logs a final result that is not a block, such as the placeholder for a missing log entry. */
   acceptFinal(height: number, hash: string): void {
     this.#store(height, hash, true);
     this.#log(height, hash, true);
@@ -249,7 +259,7 @@ export class MemberBlocks {
     const dropped = this.#hashes.splice(kept).filter((hash) => hash !== noBlock);
     this.#isFinal.splice(kept);
     const lowest = this.#replaced.reduce((least, { height }) => Math.min(least, height), Number.POSITIVE_INFINITY);
-    // Some chains answer for an empty height with the previous block, which may still be in the chain.
+    // Some chains return the previous block for an empty height, and that block may still be in the chain.
     const hashes = new Set([...this.#replaced.map(({ hash }) => hash), ...dropped]);
     hashes.delete(this.hashAt(this.blockBelow(lowest) ?? -1) ?? noBlock);
     this.#replaced = [];

@@ -6,15 +6,18 @@ import { GapProofs } from "./gap-proofs.ts";
 import { type BlocksContext, longestGap, MemberBlocks, noBlock, type WatchedMember } from "./member-blocks.ts";
 import type { ChainLog } from "./rows.ts";
 
-/** The latest block is read again this often while the head stays the same. */
+/** The interval at which the latest block is reread while the head does not change. */
 const verifyEveryUs = 2_000_000;
-/** After the last poll, the latest final block is requested this often, for at most this long. A rate limit can delay it. */
+/**
+ * The retry interval and time limit for rereading the latest final block after the last poll. A rate limit can delay
+ * that read.
+ */
 const lastRead = { everyUs: 250_000, limitUs: 7_000_000 };
 
 export interface WatchContext extends BlocksContext {
-  /** The number of blocks on top of a final block, if the reader has no request for the final height. */
+  /** The number of confirmations that make a block final, if the reader cannot query the final height. */
   readonly depth: number;
-  /** Gaps are proved only if the log has a table for them. */
+  /** Gaps are verified only if the log has a table for them. */
   readonly log: Pick<ChainLog, "chain_heads" | "chain_blocks"> & Partial<ChainLog>;
   /** Aborts when no more blocks may be read. */
   readonly signal: AbortSignal;
@@ -22,13 +25,13 @@ export interface WatchContext extends BlocksContext {
 
 type State = "ok" | "silent" | "unreadable" | "no-final";
 
-/** Polls the heights of one member, and has its blocks read in the background. */
+/** Polls the heights of one member and reads its blocks in the background. */
 export class MemberWatch implements WatchedMember {
   readonly endpoint: Endpoint;
   head = -1;
   final = -1;
   state: State | undefined;
-  /** When the member last started to answer. */
+  /** The time of the member's last state change, such as when it started responding again. */
   answersSinceUs = 0;
   /** Undefined until {@link readFrom} is called. */
   blocks: MemberBlocks | undefined;
@@ -36,9 +39,12 @@ export class MemberWatch implements WatchedMember {
   #gaps: GapProofs | undefined;
   #problem: string | null = null;
   #logged = "";
-  /** With finality by depth, `final` is an estimate, and this is the highest height that is known to have enough blocks on top. */
+  /**
+   * The highest height that is known to have enough confirmations. With depth-based finality, `final` is only an
+   * estimate.
+   */
   #provedFinal = -1;
-  /** The recent heads, which are blocks even if the member cannot return them yet. */
+  /** The recently reported head heights. Each has a block, even if the member cannot return it yet. */
   readonly #heads = new Set<number>();
   #verifyAtUs = 0;
   #isPolled = true;
@@ -58,7 +64,7 @@ export class MemberWatch implements WatchedMember {
     return this.state !== "silent" && !isRefusing && !this.#context.signal.aborted;
   }
 
-  /** Lets later polls read blocks from this height on. */
+  /** Enables block reads for subsequent polls, starting at height `base`. */
   readFrom(base: number): void {
     this.blocks = new MemberBlocks(this, base, this.#context);
     if (this.#context.log.chain_gaps) this.#gaps = new GapProofs(this, this.blocks, this.#context);
@@ -71,7 +77,7 @@ export class MemberWatch implements WatchedMember {
     try {
       const reported = await reader.final?.(this.endpoint).catch((error: unknown) => {
         if (!(error instanceof UnreadableAnswer)) throw error;
-        failure = { error, state: "no-final" }; // some chains return an error until their first block is final
+        failure = { error, state: "no-final" }; // Some chains return an error until their first block is final.
         return this.final;
       });
       this.head = await reader.head(this.endpoint);
@@ -94,7 +100,10 @@ export class MemberWatch implements WatchedMember {
     });
   }
 
-  /** Reads the remaining blocks after the last poll, and then the latest final block and an even sample of the others again. */
+  /**
+   * Reads the remaining blocks after the last poll, then rereads the latest final block and an evenly spaced sample of
+   * earlier blocks.
+   */
   async finish(samples: number): Promise<void> {
     await this.#reading;
     const { blocks } = this;
@@ -138,14 +147,14 @@ export class MemberWatch implements WatchedMember {
     }
   }
 
-  /** Sets the final height to the highest one with `depth` blocks on top. Heights without a block do not count. */
+  /** Sets the final height to the highest height with `depth` blocks on top. Empty heights do not count. */
   #countDepth(blocks: MemberBlocks, head: number): void {
     const { depth } = this.#context;
-    /** Returns undefined for a height that is either empty or not indexed yet. */
+    /** Returns whether a height has a block, or undefined if it could be either empty or not indexed yet. */
     const isBlock = (height: number): boolean | undefined => {
       const hash = blocks.hashAt(height);
       if (height < blocks.base) return true;
-      if (hash) return hash !== blocks.hashAt(height - 1); // some chains answer for an empty height with the previous block
+      if (hash) return hash !== blocks.hashAt(height - 1); // Some chains return the previous block for an empty height.
       if (hash === noBlock && blocks.hasBlockAbove(height)) return false;
       const isGivenUp = hash === undefined && blocks.queue.get(height) === undefined;
       return this.#heads.has(height) || isGivenUp || undefined;

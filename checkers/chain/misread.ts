@@ -5,10 +5,16 @@ import type { Observed } from "./read.ts";
 import { fixes } from "./run.ts";
 import { chainTables, type TableName } from "./tables.ts";
 
-/** A reorg between two requests can make a former head an empty height. */
+/**
+ * The number of duplicate head hashes to tolerate. A reorg between two requests can turn a former head into an empty
+ * height.
+ */
 const mostRepeatedHeads = 2;
 
-/** Detects a `chain` section that does not read what it should. Its observations prove neither agreement nor a fork. */
+/**
+ * Detects a misconfigured `chain` section in the experiment. Observations made with it prove neither agreement nor a
+ * fork.
+ */
 export function whyMisread({ startHeight, chain_heads: heads, chain_blocks: blocks }: Observed): Doubt | undefined {
   if (startHeight === null) {
     const text = `no member reported its height: ${heads.texts.problem[0] ?? "none was asked"}.`;
@@ -17,7 +23,7 @@ export function whyMisread({ startHeight, chain_heads: heads, chain_blocks: bloc
   const { rows, data, texts } = blocks;
   const heightOf = heightsOfBlocks(blocks);
   const timelineOf = Timeline.of(heads);
-  // An empty height can be answered with the previous block, but a member's head is not empty.
+  // A member may return the previous block for an empty height, but never for its own head.
   const repeatedHeads = new Set<number>();
   for (let row = 0; row < rows; row += 1) {
     const code = data.hash[row] ?? 0;
@@ -33,7 +39,7 @@ export function whyMisread({ startHeight, chain_heads: heads, chain_blocks: bloc
   return undefined;
 }
 
-/** Compares the tables with the number of rows that their worker recorded. Missing rows could hide a violation. */
+/** Checks that each table has as many rows as its worker recorded. Missing rows could hide a violation. */
 export function whyIncomplete(workers: readonly Observed[]): Doubt | undefined {
   for (const [index, worker] of workers.entries()) {
     for (const name of Object.keys(chainTables) as TableName[]) {

@@ -7,23 +7,31 @@ import { noBlock } from "./member-blocks.ts";
 import { MemberWatch, type WatchContext } from "./member-watch.ts";
 import type { ChainLog } from "./rows.ts";
 
-/** The blocks from before the run that are compared as well. */
+/** The number of blocks from before the run that are also compared. */
 const earlierBlocks = 20;
-/** A chain that jumps from height 0 beyond this height has a large first height, and is read from `margin` below it. */
+/**
+ * A chain that jumps from height 0 to beyond `largeFrom` is assumed to have a large initial height. Reading then starts
+ * `margin` blocks below its head.
+ */
 const firstHeight = { largeFrom: 1_000, margin: 100 };
-/** Workers other than the first only look for their own transactions. */
+/**
+ * The number of members that each worker other than the first watches. These workers only look for their own
+ * transactions.
+ */
 const membersPerWorker = 3;
 
-/** Polls the members that one worker watches, each on its own and at evenly spread times. */
+/**
+ * Polls the members that one worker watches. Each member is polled independently, and the polls are evenly staggered.
+ */
 export class NetworkWatch {
   /** The honest members. */
   readonly members: readonly MemberWatch[];
-  /** The honest members and the copies of twins, by ordinal. */
+  /** The honest members and both copies of each twin (a validator that runs twice with one key), sorted by ordinal. */
   readonly watched: readonly MemberWatch[];
   readonly intervalUs: number;
-  /** The highest final height when the watch began, or null while no member has reported a height. */
+  /** The highest final height when monitoring started, or null until a member has reported a height. */
   startHeight: number | null = null;
-  /** The highest final height that any member has reported, and when it last rose. */
+  /** The highest final height that any member has reported, and the time at which it last increased. */
   peak = -1;
   progressAtUs = 0;
   readonly #context: WatchContext;
@@ -65,7 +73,7 @@ export class NetworkWatch {
     );
   }
 
-  /** Returns the greatest height above the final one whose block, or lack of one, no member has shown. */
+  /** Returns the greatest non-final height at which no member has returned a block or confirmed that there is none. */
   highestUnread(): number | undefined {
     const isRead = (height: number) =>
       this.members.some(({ blocks }) => {

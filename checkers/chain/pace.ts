@@ -5,10 +5,12 @@ import { type ChainRun, type Findings, podOf, timeOf } from "./run.ts";
 import { never, releasesOf } from "./wait.ts";
 
 /**
- * Measures the time between blocks. A gap that is open when the measure phase ends counts until it closes.
+ * Measures the block time and the longest gap between final blocks. A gap that extends past the measure phase is
+ * counted in full.
  *
- * @param haltedUntilMs The end of the last gap, if the chain should have finalized another block and did not
- * @returns a clause about an unusually long gap, which operations do not show if a mempool acknowledges them
+ * @param haltedUntilMs The end of the last gap, if the chain should have finalized another block but did not
+ * @returns a clause that describes an unusually long gap. Operation metrics do not reveal such a gap if a mempool
+ * acknowledges the operations.
  */
 export function measurePace(
   run: ChainRun,
@@ -38,9 +40,10 @@ export function measurePace(
 }
 
 /**
- * Adds the metrics of the reorgs after the warm-up, and a table of the deepest ones, those near the end of a fault first.
+ * Adds the metrics for reorgs after the warm-up, and a table of the deepest reorgs. Ties are ordered by closeness to
+ * the end of a fault.
  *
- * @returns a clause about the deepest reorg
+ * @returns a clause that describes the deepest reorg
  */
 export function measureReorgs(run: ChainRun, { metrics, tables }: Findings): string[] {
   const { terms } = run;

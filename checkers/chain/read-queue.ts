@@ -4,16 +4,19 @@ export interface ReadBlock {
   readonly hash: string;
 }
 
-/** A descent from a new or replaced block that reads lower heights again until a block is unchanged. */
+/**
+ * The state of a walk down the chain from a new or replaced block. The walk rereads lower heights until it finds an
+ * unchanged block.
+ */
 export interface Walk {
   /** The height of the last block that the walk read. */
   readonly from: number;
   readonly hash: string;
-  /** The height of that block's parent, if the block names it and it has been read. */
+  /** The height of the parent of the block at `from`, if the block reports a parent and the parent has been read. */
   readonly parentHeight: number | undefined;
-  /** The heights since that block which could not be read. */
+  /** The number of heights below `from` that could not be read. */
   readonly failures: number;
-  /** The blocks since that block at whose heights the member no longer has one. */
+  /** The previously read blocks below `from` that the member no longer has. */
   readonly removed: readonly ReadBlock[];
 }
 
@@ -25,10 +28,13 @@ export interface QueuedRead {
 
 const firstRetryUs = 100_000;
 const longestRetryUs = 2_000_000;
-/** Limits the memory for a member that reports an absurd height. */
+/** The maximum queue length. It limits memory use if a member reports an implausibly large height. */
 const mostQueued = 10_000;
 
-/** The heights that must be read from one member. The highest come first, because a recent block covers all earlier ones. */
+/**
+ * The heights to read from one member. Higher heights are read first, because a block hash commits to all earlier
+ * blocks.
+ */
 export class ReadQueue {
   readonly #reads = new Map<number, QueuedRead>();
 
@@ -40,7 +46,7 @@ export class ReadQueue {
     return this.#reads.get(height);
   }
 
-  /** Makes a height due at once. */
+  /** Queues a height to be read immediately. */
   add(height: number, walk?: Walk): void {
     const queued = this.#reads.get(height);
     this.#reads.set(height, { failures: queued?.failures ?? 0, dueUs: 0, walk: walk ?? queued?.walk });
@@ -58,7 +64,7 @@ export class ReadQueue {
     this.#reads.set(height, { failures: failures + 1, dueUs, walk });
   }
 
-  /** Returns the highest heights up to `top` that are due, in falling order. */
+  /** Returns the highest `count` heights up to `top` that are due, in descending order. */
   due(top: number, nowUs: number, count: number): number[] {
     const heights: number[] = [];
     for (const [height, { dueUs }] of this.#reads) {

@@ -4,44 +4,44 @@ import type { WorkerFiles } from "../checker.ts";
 import { type ColumnOf, chainTables, type TableName } from "./tables.ts";
 
 const watchEndSchema = z.strictObject({
-  /** The highest final height when the watch began, or null if no member ever reported a height. */
+  /** The highest final height when monitoring started, or null if no member ever reported a height. */
   startHeight: z.int().nullable(),
   /** The highest final height when the load ended, which every member must reach. */
   target: z.int(),
-  /** The wait after the load, in ms since 1970. */
+  /** The start and end of the settle period (the wait that follows the load), in Unix milliseconds. */
   waitFromMs: z.number(),
   endMs: z.number(),
   isInterrupted: z.boolean(),
   exampleTransaction: z.string().nullable(),
   /** Describes the first block for which two members returned different transactions. */
   differentBodies: z.string().nullable(),
-  /** The entries of a replicated log that members did not return after the load; absent if there are none. */
+  /** The number of replicated log entries that members did not return after the load. Omitted if zero. */
   unreadEntries: z.int().optional(),
-  /** The last error for a block, by the ordinal of the member. */
+  /** The last error from a block request, by member ordinal. */
   blockProblems: z.record(z.string(), z.string()),
   /** The number of rows of each table. Older recorders omit this and the following fields, and write no `chain_gaps`. */
   rows: z.record(z.string(), z.int()).optional(),
-  /** When the last operation of any kind was due, in ms since 1970. */
+  /** The scheduled time of the last operation of any kind, in Unix milliseconds. */
   lastDueMs: z.number().optional(),
   /** The hashes of the blocks that members had above their final height at the end. */
   unfinalized: z.array(z.string()).optional(),
   /** The greatest height above the final one that could not be read at the end. */
   unreadHeight: z.int().optional(),
-  /** The first height at which members named different parents for one hash. */
+  /** The first height at which members reported different parents for the same block hash. */
   ambiguousHeight: z.int().optional(),
   /** The first range of heights at which a member lacked blocks that its later blocks build on. */
   hole: z.strictObject({ member: z.int(), from: z.int(), to: z.int() }).optional(),
-  /** The height of a final block below which no member returned a block any more. */
+  /** The height of a final block whose ancestors no member could return anymore. */
   unlinkedHeight: z.int().optional(),
 });
 export type WatchEnd = z.output<typeof watchEndSchema>;
 
 export type ChainTable<Name extends TableName> = Awaited<ReturnType<typeof readTable<ColumnOf<Name>>>>;
 
-/** Everything that one worker observed. */
+/** All chain observations of one worker. */
 export type Observed = WatchEnd & { readonly [Name in TableName]: ChainTable<Name> };
 
-/** Reads the files of one worker. Returns null if the run watched no chain. */
+/** Reads the files of one worker. Returns null if the run did not monitor a chain. */
 export async function readObserved({ spec, result, read }: WorkerFiles): Promise<Observed | null> {
   if (spec.chain === undefined) return null;
   const end = await read("worker.json", async () => watchEndSchema.parse(result.observations?.chain));

@@ -12,9 +12,9 @@ import { type ChainLog, newChainLog } from "./rows.ts";
 import { termsOf } from "./terms.ts";
 import { TransactionWatch } from "./transaction-watch.ts";
 
-/** The final blocks that are read again at the end, over all members. */
+/** The total number of final blocks to reread at the end, across all members. */
 const rereadBlocks = 400;
-/** Limits the memory for a log that has reported an absurd position. */
+/** The maximum number of positions to read. It limits memory use if a log reports an implausibly large position. */
 const mostPositions = 1_000_000;
 
 type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over">;
@@ -32,13 +32,13 @@ class ChainRecorder implements BuiltInRecorder {
   readonly #index: BlockIndex;
   readonly #network: NetworkWatch;
   readonly #readsEnded = new AbortController();
-  /** When the last operation was due, and the last transaction that failed. */
+  /** The scheduled times of the last operation and of the last failed transaction. */
   #lastDueUs = 0;
   #lastFailedUs = 0;
   #waitFromUs = 0;
   #waitUntilUs = Number.POSITIVE_INFINITY;
   #target = -1;
-  /** The heights that every member must reach before the wait ends. */
+  /** The heights that every member must reach before the settle period can end early. */
   #goal: { readonly head: number; readonly final: number; readonly peak: number } | undefined;
 
   constructor(worker: Worker, settings: Settings, reader: BlockReader) {
@@ -76,7 +76,7 @@ class ChainRecorder implements BuiltInRecorder {
     const network = this.#network;
     this.#waitFromUs = clock.nowUs();
     this.#waitUntilUs = this.#waitFromUs + (this.#settings.settleMs + extraMs) * 1000;
-    // A log may have become shorter, and must then regain its entries.
+    // A replicated log may have been truncated, and must then grow back to its previous length.
     this.#target = this.#settings.isLog ? Math.max(network.peak, network.highest("final")) : network.highest("final");
     do await sleepUntil(clock, clock.nowUs() + network.intervalUs, stop);
     while (!stop.aborted && !this.#isWaitOver() && !this.#isSettled());
@@ -125,7 +125,10 @@ class ChainRecorder implements BuiltInRecorder {
     return this.#worker.clock.nowUs() >= this.#waitUntilUs;
   }
 
-  /** A log cannot regain an entry that was replaced, whereas a chain can include a transaction again after a fork has healed. */
+  /**
+   * Returns true if the members have diverged. In a log, a replaced entry is permanent, whereas a chain can include a
+   * transaction again after a fork has healed.
+   */
   #isBroken(): boolean {
     return this.#worker.index === 0 && (this.#settings.isLog ? this.#index.conflicts.size > 0 : this.#network.isForked);
   }
@@ -150,8 +153,9 @@ class ChainRecorder implements BuiltInRecorder {
   }
 
   /**
-   * A transaction that failed after the last final block is a sign of a halt, and the wait shows whether it ends. Without
-   * transactions, a chain that has made blocks must make one after the last operation.
+   * Returns the time after which the chain must have finalized a block before the settle period can end. A transaction
+   * that failed after the last final block suggests a halt, so the recorder waits to see whether the chain resumes.
+   * Without transactions, a chain that has produced blocks must produce another one after the last operation.
    */
   #progressNeededAfterUs(): number {
     if (this.#log.chain_transactions.length > 0) return this.#lastFailedUs;
@@ -160,8 +164,8 @@ class ChainRecorder implements BuiltInRecorder {
   }
 
   /**
-   * Reads a log again from the members that answer, and returns the number of failed reads. A member is not asked for entries that it
-   * merely lags behind, unless the log has become shorter at all members and the wait for these entries is over.
+   * Rereads a replicated log from the responsive members and returns the number of failed reads. Entries beyond a
+   * member's own end of the log are skipped, unless the log has shrunk on all members and the settle period is over.
    */
   async #rereadLog(): Promise<number> {
     const { members, peak, startHeight } = this.#network;
@@ -173,7 +177,7 @@ class ChainRecorder implements BuiltInRecorder {
     const positions = Array.from({ length }, (_, place) => base + place).filter(
       (position) => position > (startHeight ?? 0) || this.#index.hasFinal(position),
     );
-    // A member that never showed an entry has not lost it, and must not appear to differ from those that did.
+    // A member that never had an entry cannot have lost it, and must not appear to differ from the members that had it.
     const isAsked = (position: number, { final, blocks }: MemberWatch): boolean =>
       position <= final || (position > end && (blocks?.hasShown(position) || !this.#index.hasFinal(position)));
     const asked = answering.map((member) => ({ member, own: positions.filter((one) => isAsked(one, member)) }));

@@ -6,22 +6,28 @@ import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";
 import type { TransactionLookup } from "./transaction-lookup.ts";
 import { middleOfWait, never, releasesOf } from "./wait.ts";
 
-/** Without `recover`, a shorter halt is never a violation. */
+/** The minimum length of a halt that counts as a violation if the experiment does not set `recover`. */
 const shortestHaltMs = 10_000;
-/** A halt lasts at least this many usual intervals between final blocks. With proof of work, long intervals occur by chance. */
+/**
+ * The minimum length of a halt, as a multiple of the median interval between final blocks. The factor is larger for
+ * depth-based finality because long intervals occur by chance with proof of work.
+ */
 const haltIntervals = { usual: 5, byDepth: 15 };
-/** Fewer transactions without a block may all have been rejected or dropped. */
+/**
+ * The minimum number of pending transactions that proves a halt. Fewer transactions may all have been rejected or
+ * dropped.
+ */
 const fewestWaiting = 3;
 
 export interface RecoveryLimits {
-  /** The experiment's limit for the first final block after the last fault. */
+  /** The experiment's time limit for the first final block after the last fault, in milliseconds. */
   readonly recoverMs: number | undefined;
   wasShortOfCpu(fromMs: number, toMs: number): boolean;
 }
 
 /** Evidence that the chain should have finalized another block after its last one. */
 interface Demand {
-  /** A clause that completes "although". */
+  /** A description of the evidence, worded to follow "although" in a message. */
   readonly text: string;
   readonly untilMs: number;
   readonly isCertain: boolean;
@@ -30,26 +36,27 @@ interface Demand {
 /** The times at which the faults ended. Without faults, both are the start of the measure phase. */
 interface FaultsEnd {
   readonly hasFaults: boolean;
-  /** When the last fault stopped holding a member back. */
+  /** The time at which the last fault stopped affecting a member. */
   readonly releasedMs: number;
-  /** When all members were ready again. */
+  /** The time at which all members were ready again. */
   readonly readyMs: number;
 }
 
-/** A period without a new final block that was too long. */
+/** A period in which the chain went too long without a new final block. */
 interface Halt {
   readonly fromMs: number;
   readonly untilMs: number;
-  /** A short clause for the conclusion. */
+  /** A short description of the halt for the run's verdict. */
   readonly cause: string;
-  /** A clause that says why the halt was too long. */
+  /** A clause that explains why the halt was too long. */
   readonly detail: string;
 }
 
 /**
- * Judges whether the chain finalized blocks after the last fault, and still did when the load ended.
+ * Checks that the chain finalized blocks after the last fault and was still doing so when the load ended.
  *
- * @returns when the last gap between final blocks ended: infinity for a permanent halt, and undefined if nothing was waiting
+ * @returns the end time of the last gap between final blocks: infinity for a permanent halt, or undefined if no work
+ * was pending
  */
 export function judgeRecovery(
   run: ChainRun,
@@ -101,8 +108,8 @@ function faultsEndOf({ faults, measureFromMs }: ChainRun): FaultsEnd {
 }
 
 /**
- * Returns the time at which a halt becomes a violation. Consensus protocols double their timeouts while they lack a quorum, so a halt
- * may take twice its length to end.
+ * Returns the time at which a halt becomes a violation. Consensus protocols double their timeouts while they lack a
+ * quorum, so recovery may take twice as long as the outage itself.
  */
 function deadlineOf(run: ChainRun, { readyMs }: FaultsEnd, haltedMs: number, recoverMs: number | undefined): number {
   const { intervalsMs } = run.finals;
@@ -112,7 +119,7 @@ function deadlineOf(run: ChainRun, { readyMs }: FaultsEnd, haltedMs: number, rec
 }
 
 /**
- * Adds a halt to the findings: as a doubt if the machine may have caused it, and otherwise as a violation.
+ * Reports a halt: as an unknown result if a CPU shortage may have caused it, and otherwise as a violation.
  *
  * @returns true if the halt is a violation
  */
@@ -140,7 +147,10 @@ function reportHalt(run: ChainRun, end: FaultsEnd, halt: Halt, limits: RecoveryL
   return true;
 }
 
-/** A chain without empty blocks stands still when it is idle, so a halt shows only in what was waiting. */
+/**
+ * Returns evidence that work was pending after `lastMs`. A chain without empty blocks stops growing when it is idle, so
+ * only pending work distinguishes a halt from idleness.
+ */
 function demandAfter(run: ChainRun, lastMs: number, transactions: TransactionLookup): Demand | undefined {
   const { terms, heads, all } = run;
   const { intervalsMs } = run.finals;
@@ -157,12 +167,13 @@ function demandAfter(run: ChainRun, lastMs: number, transactions: TransactionLoo
   const headRoseMs = heads.steps.at(-1)?.atMs ?? lastMs;
   if (headRoseMs > middleOfWait(all) || waiting.some(({ isIncluded }) => !isIncluded))
     return { text, untilMs: endMs, isCertain };
-  // All transactions are in blocks, and the chain is idle. Its last blocks wait for finality no longer than earlier ones did.
+  // All transactions are in blocks and the chain is idle. That is normal unless its last blocks have waited much longer
+  // for finality than earlier blocks did.
   const longestMs = intervalsMs.reduce((most, ms) => Math.max(most, ms), 0);
   return headRoseMs - lastMs <= 1.5 * longestMs ? undefined : { text, untilMs: headRoseMs, isCertain };
 }
 
-/** Returns true if the members that answered at the end would have shown a new final block. */
+/** Returns true if the members that responded at the end would have revealed a new final block, had there been one. */
 function isAnswering({ timelines, finals }: ChainRun): boolean {
   const answering = timelines.map((timeline) => timeline.at()).filter(({ state }) => state === "ok");
   return answering.length === timelines.length || answering.some(({ final }) => final >= finals.at(never));

@@ -8,10 +8,10 @@ import { hasWaitedInFull, never, whyNotWaited } from "./wait.ts";
 const mostRows = 10;
 
 /**
- * Judges whether final blocks stayed: no member replaced one, and the network did not lose one.
+ * Checks that final blocks were retained: no member replaced one, and the network did not lose one.
  *
- * @param context Clauses that are added to the text of the violation
- * @returns the heights of the final blocks that no member has any more
+ * @param context Clauses to append to the violation message
+ * @returns the heights of the final blocks that no member has anymore
  */
 export function judgeRetention(
   run: ChainRun,
@@ -37,7 +37,10 @@ export function judgeRetention(
   return new Set(lost);
 }
 
-/** Returns the heights of the final blocks that every member ended below, or had replaced with a block that is not final. */
+/**
+ * Returns the heights of the final blocks that no member had at the end, because each member was either below that
+ * height or had replaced the block with a non-final one.
+ */
 function missingHeights({ timelines }: ChainRun, blocks: FinalBlocks): number[] {
   const heads = timelines.map((timeline) => timeline.at().head);
   const isMissing = (height: number) => heads.every((head, place) => head < height || blocks.dissents(place, height));
@@ -50,7 +53,10 @@ function whyNotLost(run: ChainRun, members: readonly MemberProgress[]): string |
   return whyNotWaited(run) ?? (hasWaitedInFull(run, run.all) ? undefined : "the wait after the load ended early");
 }
 
-/** Every member that is up to date must have returned its latest final block again after the load. */
+/**
+ * Records whether there is enough evidence for retention. Every up-to-date member must have returned its latest final
+ * block again after the load.
+ */
 function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly MemberProgress[], found: Findings): void {
   const { terms, all } = run;
   const doubt = (text: string, fix: string): void => void found.unknown.push({ text, fix, property: "retention" });
@@ -76,7 +82,8 @@ function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly Membe
     return;
   }
   if (all.rows === undefined && blocks.heights.length > 0) {
-    found.held.retention = `${count} did not change while the members were watched`; // older recorders logged no repeated reads
+    // Older recorders did not log repeated reads.
+    found.held.retention = `${count} did not change while the members were watched`;
     return;
   }
   const reads = readsAfterLoad(run);
@@ -95,7 +102,10 @@ function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly Membe
   }
 }
 
-/** With finality by depth, a member can replace final blocks before they have been read as final. Only the reorg shows that. */
+/**
+ * Describes a reorg that exceeded the finality depth. With depth-based finality, a member can replace final blocks
+ * before they are read as final, and the reorg is then the only evidence.
+ */
 function describeDeepReorg(run: ChainRun): string | undefined {
   const { depth } = run.settings;
   const { data } = run.all.chain_reorgs;

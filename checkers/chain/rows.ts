@@ -9,7 +9,7 @@ type Row<Name extends TableName> = {
     : number;
 };
 
-/** The rows of one table in a driver. Numbers are stored outside the JavaScript heap. */
+/** Buffers the rows of one table in a driver. Numbers are stored outside the JavaScript heap. */
 export class Rows<Name extends TableName> {
   readonly #columns: readonly ColumnOf<TableName>[];
   readonly #worker: number;

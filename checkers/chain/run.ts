@@ -6,7 +6,7 @@ import type { Peak, Timeline } from "./heights.ts";
 import type { Observed } from "./read.ts";
 import type { Property, Terms } from "./terms.ts";
 
-/** A run as the parts of the judgement see it. `spec.endpoints` has only the honest members. */
+/** The run data that all chain checks share. `spec.endpoints` contains only the honest members. */
 export interface ChainRun extends Pick<AnalyzedRun, "spec" | "faults" | "measureFromMs" | "objectives"> {
   readonly settings: NonNullable<RunSpec["chain"]>;
   readonly terms: Terms;
@@ -19,11 +19,11 @@ export interface ChainRun extends Pick<AnalyzedRun, "spec" | "faults" | "measure
   readonly finals: Peak;
   /** The heights of each member over time, in the order of `spec.endpoints`. */
   readonly timelines: readonly Timeline[];
-  /** The last height before the blocks of the run. */
+  /** The height of the last block before the run started. */
   readonly startHeight: number;
 }
 
-/** The results that the parts of the judgement add to. */
+/** The results that the chain checks accumulate. */
 export interface Findings {
   readonly metrics: Record<string, number>;
   readonly held: Partial<Record<Property, string>>;
@@ -46,7 +46,7 @@ export const noFindings = (): Findings => ({
   tables: [],
 });
 
-/** The remedies for a run that could not be judged, as docs/invalid.md lists them. */
+/** Suggested fixes for a run that could not be evaluated, as listed in docs/invalid.md. */
 export const fixes = {
   section: "Check the `chain` section against one node with `orrery conformance`.",
   pruned: "Let members keep their recent blocks, and let faults end before the load does.",
@@ -67,7 +67,9 @@ export const fixes = {
 export const podOf = ({ spec }: ChainRun, ordinal: number): string =>
   spec.endpoints.find((one) => one.ordinal === ordinal)?.pod ?? `member ${ordinal}`;
 
-/** Joins names, such as `a, b and c`. A long list ends with the number of the others. */
+/**
+ * Formats names as a list, such as `a, b and c`. A long list is truncated and ends with the number of omitted names.
+ */
 export function listOf(names: readonly string[]): string {
   const shown = names.length > 5 ? [...names.slice(0, 4), `${formatCount(names.length - 4)} others`] : names;
   return new Intl.ListFormat("en-GB").format(shown);
@@ -77,7 +79,10 @@ export function listOf(names: readonly string[]): string {
 export const timeOf = ({ measureFromMs }: ChainRun, atMs: number): string =>
   atMs < measureFromMs ? `−${formatTenths(measureFromMs - atMs)}` : formatTenths(atMs - measureFromMs);
 
-/** Returns a clause with the last error for a block at the first of these members that had one. */
+/**
+ * Returns a clause with the last block request error of the first of these members that had an error, or an empty
+ * string.
+ */
 export function lastErrorAt({ all }: ChainRun, endpoints: RunSpec["endpoints"]): string {
   const member = endpoints.find(({ ordinal }) => all.blockProblems[ordinal] !== undefined);
   return member === undefined ? "" : `; the last error at ${member.pod} was for ${all.blockProblems[member.ordinal]}`;

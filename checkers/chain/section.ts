@@ -12,7 +12,10 @@ const points = 300;
 
 const shown = ({ caption, heads, rows }: TextTable): Html => table(caption, heads, rows);
 
-/** Draws each member's height over time, the proof of each violation, and the tables. */
+/**
+ * Renders the report section: a chart of each member's height over time, the evidence for each violation, and the
+ * tables.
+ */
 export function chainSection(
   run: ChainRun,
   endpoints: RunSpec["endpoints"],

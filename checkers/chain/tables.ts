@@ -66,7 +66,10 @@ const ofMembers = {
   },
 } as const;
 
-/** The raw observations of a chain, one parquet file each. Twins are not judged, so they have tables of their own. */
+/**
+ * The tables of raw chain observations, each stored as one Parquet file. Twins are Byzantine and not checked, so they
+ * have separate tables.
+ */
 export const chainTables = {
   ...ofMembers,
   chain_twin_heads: { ...ofMembers.chain_heads, description: "Like `chain_heads`, for both copies of each twin." },

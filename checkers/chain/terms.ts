@@ -1,4 +1,4 @@
-/** The words that sentences about a blockchain are made of. */
+/** The terms used in messages about a blockchain. */
 export const chainTerms = {
   chain: "chain",
   finalChain: "the final chain",
@@ -19,7 +19,7 @@ export const chainTerms = {
 
 export type Terms = typeof chainTerms;
 
-/** The same words for a replicated log. */
+/** The corresponding terms for a replicated log. */
 const logTerms: Terms = {
   chain: "log",
   finalChain: "the log",

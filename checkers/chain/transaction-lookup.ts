@@ -4,7 +4,7 @@ import type { Observed } from "./read.ts";
 import type { ChainRun } from "./run.ts";
 import { hasWaitedInFull, middleOfWait, never, whyNotWaited } from "./wait.ts";
 
-/** Another worker may have seen a block this much earlier. */
+/** The maximum time by which another worker may have seen a block earlier than this one. */
 const workerSkewMs = 5_000;
 
 /** An operation whose transaction is not in the final chain. */
@@ -13,22 +13,23 @@ export interface Outstanding {
   readonly operation: string;
   readonly member: number;
   readonly dueMs: number;
-  /** The transaction is in a block that is not final yet. */
+  /** True if the transaction is in a block that is not final yet. */
   readonly isIncluded: boolean;
   /** The height of a replaced block that contained the transaction. */
   readonly replacedAt: number | undefined;
   /**
-   * `idle`: it is included, and the chain has no reason to make the blocks that would finalize it. `undecided`: its block may be
-   * unread, or may still become final. `repeated`: an operation with the same id was acknowledged before.
+   * Why the transaction is not in the final chain. `idle`: it is in a block, but the idle chain produces no further
+   * blocks to finalize it. `undecided`: its block may be unread or may still become final. `repeated`: an operation
+   * with the same ID was acknowledged earlier.
    */
   readonly state: "failed" | "lost" | "idle" | "undecided" | "repeated";
 }
 
-/** A transaction of a final block that was replaced or lost. */
+/** A transaction in a final block that was later replaced or lost. */
 export interface Reversal {
   readonly id: string;
   readonly height: number;
-  /** Its height in the final chain, if it was included again. */
+  /** The transaction's height in the final chain, if it was included again. */
   readonly newHeight: number | undefined;
   readonly isIncluded: boolean;
 }
@@ -49,20 +50,20 @@ export class TransactionLookup {
   final = 0;
   /** True if a transaction was in any block, on any branch. */
   isAnyIncluded = false;
-  /** The id of an acknowledged transaction. */
+  /** The ID of one acknowledged transaction, for use in messages. */
   example: string | undefined;
   readonly outstanding: Outstanding[] = [];
   readonly duplicates: { readonly id: string; readonly heights: readonly number[]; readonly atMs: number }[] = [];
   readonly reversals: Reversal[] = [];
-  /** Durations by `<operation>.<inclusion or finality>`. */
+  /** Latencies in milliseconds, keyed by `<operation>.inclusion` or `<operation>.finality`. */
   readonly times = new Map<string, Numbers>();
   /** The number of measured transactions of each operation. */
   readonly samples: Record<string, number> = {};
   readonly #run: ChainRun;
-  /** The final chain. An empty string stands for a height without a block. */
+  /** The block hashes of the final chain, by height. An empty string marks a height without a block. */
   readonly #chain = new Map<number, string | undefined>();
   readonly #finalHeights = new Map<string | undefined, number>();
-  /** The blocks that were final at some member, and are not in the final chain. */
+  /** The hashes of blocks that were final on some member but are not in the final chain. */
   readonly #reversed = new Set<string>();
 
   /** @param lostHeights The heights of final blocks that no member has any more */
@@ -77,7 +78,10 @@ export class TransactionLookup {
     for (const worker of run.workers) this.#lookUp(worker);
   }
 
-  /** Another worker can watch for longer than the first, and then knows later blocks. */
+  /**
+   * Adds the final blocks that another worker observed. That worker may have watched longer than the first one and seen
+   * later blocks.
+   */
   #addAnswersOf({ chain_gaps: gaps, chain_blocks: blocks }: Observed): void {
     for (let row = 0; row < gaps.rows; row += 1) {
       for (let height = gaps.data.from_height[row] ?? 0; height <= (gaps.data.to_height[row] ?? -1); height += 1)
@@ -88,7 +92,9 @@ export class TransactionLookup {
       if (data.final[row] === 1) this.#chain.set(data.height[row] ?? 0, texts.hash[data.hash[row] ?? -1]);
   }
 
-  /** Matches the operations of one worker with the places of their ids in the final chain, acknowledged operations first. */
+  /**
+   * Matches one worker's operations to the occurrences of their IDs in the final chain, acknowledged operations first.
+   */
   #lookUp(worker: Observed): void {
     const { finals, heads, measureFromMs } = this.#run;
     const { rows, data, texts } = worker.chain_transactions;
@@ -180,7 +186,10 @@ export class TransactionLookup {
     return places;
   }
 
-  /** Returns when the last block that a worker did not read became final. Transactions that were due later cannot be in it. */
+  /**
+   * Returns the time at which the last block that a worker did not read became final. Transactions scheduled later
+   * cannot be in that block.
+   */
   #lastUnreadMs(worker: Observed, seenAtMs: ReadonlyMap<string, number>): number {
     const run = this.#run;
     const { finals, startHeight } = run;
@@ -192,17 +201,18 @@ export class TransactionLookup {
     if (unreadAtMs <= middleOfWait(worker)) return unreadAtMs;
     const isRead = (height: number) => this.#chain.get(height) === "" || seenAtMs.has(this.#chain.get(height) ?? "");
     let height = data.final.reduce((most, one) => Math.max(most, one), finals.at(worker.endMs - workerSkewMs));
-    // The newest blocks may not be indexed yet. If they came late in the wait, the transaction had enough earlier chances.
+    // The newest blocks may not be indexed yet. Blocks from late in the settle period are ignored, because the
+    // transaction had enough time to be included earlier.
     const lateFrom = run.settings.isLog ? never : finals.at(middleOfWait(worker)) + 1;
     while (height >= lateFrom && !isRead(height)) height -= 1;
     const start = Math.max(startHeight, worker.startHeight ?? 0);
     for (; height > start; height -= 1) if (!isRead(height)) return finals.reachedAtMs(height);
-    // Blocks below a large first height were not read, and none exists if the chain began there.
+    // Blocks below a large initial height were not read. If the chain started at that height, no such blocks exist.
     return start > 0 ? finals.reachedAtMs(start) : -never;
   }
 }
 
-/** Returns when a worker first read each block, by hash. */
+/** Returns the time at which a worker first read each block, by hash. */
 function firstSightings({ chain_blocks: { rows, data, texts } }: Observed): Map<string, number> {
   const times = new Float64Array(texts.hash.length);
   for (let row = rows - 1; row >= 0; row -= 1) times[data.hash[row] ?? 0] = (data.time_us[row] ?? 0) / 1000;

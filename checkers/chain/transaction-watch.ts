@@ -4,10 +4,10 @@ import type { Completed } from "../../workloads/core/load.ts";
 import type { ChainLog } from "./rows.ts";
 
 const longestId = 100;
-/** The transactions of this many blocks are kept, to compare them with those that other members return. */
+/** The number of recent blocks whose transaction lists are kept for comparison between members. */
 const keptBodies = 64;
 
-/** Hex strings are the same in upper and lower case, and with or without 0x. */
+/** Normalizes a hex string to lowercase without the 0x prefix. Other strings are returned unchanged. */
 export const normalized = (text: string): string =>
   /^(0x)?[\da-f]{16,}$/i.test(text) ? text.toLowerCase().replace(/^0x/, "") : text;
 
@@ -24,9 +24,12 @@ type Block = { readonly height: number; readonly hash: string };
 
 type Body = { readonly pod: string; readonly transactions: readonly string[] };
 
-/** Finds the transactions of one worker in the blocks. A block can arrive before the answer that names its transaction. */
+/**
+ * Finds one worker's transactions in the blocks. A block can arrive before the response that contains the transaction's
+ * ID.
+ */
 export class TransactionWatch {
-  /** A transaction of some block, which shows the user what `transaction` has to produce. */
+  /** A sample transaction from a block. It shows the user the format that the `transaction` setting must produce. */
   example: string | undefined;
   differentBodies: string | undefined;
   readonly #bodies = new Map<string, Body>();
@@ -35,7 +38,7 @@ export class TransactionWatch {
   /** The blocks that contain each of the worker's transactions. */
   readonly #own = new Map<string, Block[]>();
   readonly #pending = new Set<string>();
-  /** The contents of recent blocks that no operation has claimed, oldest first. */
+  /** The transactions of recent blocks that no operation has been matched to yet, oldest first. */
   readonly #unclaimed = new Map<string, { readonly atUs: number; readonly blocks: Block[] }>();
 
   /** @param keepUs The longest time between a block and the end of an operation whose transaction it contains. */

@@ -12,9 +12,9 @@ const counted = ({ terms }: ChainRun, count: number, adjective = ""): string =>
   plural(count, `${adjective}${terms.transaction}`, `${adjective}${terms.transactions}`);
 
 /**
- * Judges whether the acknowledged transactions are in the final chain, and each only once.
+ * Checks that every acknowledged transaction is in the final chain exactly once.
  *
- * @param skipped The times that the system measures itself
+ * @param skipped The latency metrics to skip because the system measures them itself
  */
 export function judgeTransactions(
   run: ChainRun,
@@ -51,11 +51,14 @@ export function judgeTransactions(
   judgeUniqueness(run, lookup, found);
 }
 
-/** The acknowledgement of a log is a promise. That of a mempool is not, so a chain may lose transactions unless an objective limits that. */
+/**
+ * Checks that no acknowledged transaction was lost. A replicated log guarantees acknowledged entries. A mempool does
+ * not, so a chain may lose transactions unless an objective limits the loss.
+ */
 function judgeInclusion(run: ChainRun, { acknowledged, outstanding }: TransactionLookup, found: Findings): void {
   const { terms, settings, objectives } = run;
   const { lost = [], undecided = [], idle = [] } = Object.groupBy(outstanding, ({ state }) => state);
-  // While transactions are undecided, a count of zero has not been measured.
+  // A count of zero is not reported while some transactions are undecided.
   if (lost.length > 0 || undecided.length === 0) {
     found.metrics.lost_transactions = lost.length;
     if (settings.isLog) found.metrics.lost_entries = lost.length;
@@ -136,9 +139,10 @@ function judgeUniqueness(run: ChainRun, { duplicates, final }: TransactionLookup
 }
 
 /**
- * Adds the table of the transactions whose final blocks were replaced or lost, those that did not return first.
+ * Adds a table of the transactions whose final blocks were replaced or lost. Those that were not included again are
+ * listed first.
  *
- * @returns a clause that counts them
+ * @returns a clause that states their number
  */
 export function reportReversals(run: ChainRun, lookup: TransactionLookup, found: Findings): string[] {
   const { reversals } = lookup;

@@ -9,10 +9,13 @@ import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";
 import { normalized } from "./transaction-watch.ts";
 import { never } from "./wait.ts";
 
-/** A copy follows the chain if it has the blocks that the honest members had this much earlier. */
+/** A twin's copy counts as following the chain if it is no more than this far behind the honest members. */
 const slackMs = 3_000;
 
-/** Returns a clause that compares the Byzantine share of the voting weight with a third, which is the limit of BFT protocols only. */
+/**
+ * Returns a clause that compares the Byzantine share of the voting weight with one third. That threshold applies only
+ * to BFT protocols.
+ */
 export function byzantineShare(members: readonly Endpoint[], depth: number): string {
   const share = twinShare(members);
   const relation = share < 1 / 3 ? "less than" : share > 1 / 3 ? "more than" : "exactly";
@@ -22,11 +25,11 @@ export function byzantineShare(members: readonly Endpoint[], depth: number): str
 }
 
 /**
- * Judges whether each twin tested something: a partition separated its copies while both followed the chain, had honest members on
- * both sides, and lasted long enough for a block to become final. A later partition can find a copy still behind from an earlier one,
- * so one such partition is enough.
+ * Checks that each twin (a validator that runs as two copies with one key) was actually exercised. A partition must
+ * have separated the copies while both followed the chain, with honest members on both sides, for long enough to
+ * finalize a block. One such partition is enough, because a copy may still be behind when a later partition starts.
  *
- * @param context Clauses that are added to the evidence
+ * @param context Clauses to append to the evidence
  */
 export function judgeTwins(
   run: ChainRun,
@@ -58,7 +61,7 @@ function judgePair(run: ChainRun, member: Endpoint, copy: Endpoint, copies: Copi
   const doubt = (why: string, fix: string) => ({ text: `the twin of ${member.pod} tested nothing: ${why}.`, fix });
   const cuts = run.faults.filter((fault) => fault.actedAtMs !== null && fault.shape?.cut && isCut(fault, member, copy));
   if (cuts.length === 0) return doubt("no partition separated the copies", fixes.separate);
-  // Partitions can overlap, so a side consists of the members that none of the concurrent ones cuts off.
+  // Partitions can overlap, so a copy's side consists of the members that no concurrent partition cuts off from it.
   const sideOf = (one: Endpoint, other: Endpoint, { actedAtMs, healedAtMs }: FaultEvidence): Endpoint[] => {
     const middleMs = ((actedAtMs ?? 0) + (healedAtMs ?? run.all.endMs)) / 2;
     const active = run.faults.filter(
@@ -92,7 +95,10 @@ function judgePair(run: ChainRun, member: Endpoint, copy: Endpoint, copies: Copi
 const isCut = (fault: FaultEvidence, one: Endpoint, other: Endpoint): boolean =>
   linksOf(fault)?.has(one.pod, other.pod) === true || linksOf(fault)?.has(other.pod, one.pod) === true;
 
-/** Estimates the time for a block to be proposed and to become final. The first interval may have begun before a partition. */
+/**
+ * Estimates the time for a block to be proposed and finalized. One extra interval is added because the first may have
+ * started before the partition.
+ */
 function finalityMs({ finals, settings }: ChainRun): number {
   const { intervalsMs } = finals;
   return intervalsMs.length === 0 ? never : (settings.depth + 2) * median(intervalsMs);
@@ -140,7 +146,10 @@ class Copies {
     return isSame ? undefined : `${pod} had another block at height ${height}`;
   }
 
-  /** A copy that stalled just before the partition is within the slack, but never gets the blocks that its own side already had. */
+  /**
+   * Detects a copy that stalled just before the partition. Such a copy is within the lag tolerance, but never receives
+   * the blocks that its own side already had.
+   */
   #whyLeftBehind(copy: Endpoint, cut: FaultEvidence): string | undefined {
     const { spec, timelines, all } = this.#run;
     const atMs = cut.actedAtMs ?? 0;

@@ -5,7 +5,10 @@ import type { ChainRun } from "./run.ts";
 
 export const never = Number.POSITIVE_INFINITY;
 
-/** Returns when each fault stopped holding a member back. A fault that should have acted on the member but did not never ends. */
+/**
+ * Returns the times at which the faults stopped affecting a member, or any member if `ordinal` is omitted. The time is
+ * infinity for a fault that targeted the member but was never injected.
+ */
 export function releasesOf(faults: readonly FaultEvidence[], ordinal?: number): number[] {
   return faults.flatMap(({ actedAtMs, forMs = 0, healedAtMs, members, target, ...fault }) => {
     if (actedAtMs === null)
@@ -16,14 +19,20 @@ export function releasesOf(faults: readonly FaultEvidence[], ordinal?: number): 
   });
 }
 
-/** Returns why the wait after the load proves nothing, if the run was stopped or a fault lasted far into the wait. */
+/**
+ * Returns why the settle period (the wait that follows the load) is inconclusive: the run was stopped, or a fault
+ * lasted far into it.
+ */
 export function whyNotWaited({ all, settings, faults }: ChainRun, ordinal?: number): string | undefined {
   if (all.isInterrupted) return "the run was stopped early";
   const isHeldBack = releasesOf(faults, ordinal).some((atMs) => atMs > all.waitFromMs + settings.settleMs / 2);
   return isHeldBack ? "a fault had not ended" : undefined;
 }
 
-/** Returns true if a worker waited for the entire `settle` time. It ends the wait earlier if nothing is outstanding, or at a fork. */
+/**
+ * Returns true if a worker waited for the entire `settle` time. A worker stops early if nothing is outstanding or the
+ * chain has forked.
+ */
 export const hasWaitedInFull = ({ settings }: ChainRun, { waitFromMs, endMs }: Observed): boolean =>
   endMs - waitFromMs >= settings.settleMs - 1;
 

@@ -2,20 +2,23 @@ import type { Experiment } from "../../schema/experiment.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import { peerTables } from "./tables.ts";
 
-/** Up to this many peers, the latency of each pair is a metric. For more peers, only the table `pairs` has it. */
+/**
+ * The maximum number of peers for which each pair gets its own latency metric. In larger networks, pair latencies are
+ * only in the `pairs` table.
+ */
 export const mostPairedPeers = 24;
 const ordinals = Array.from({ length: mostPairedPeers }, (_, ordinal) => String(ordinal));
 
 /**
- * Measures how writes spread between peers that time them with their own clocks. The connector collects the peers' reports, and
- * reports.ts derives the metrics and tables.
+ * Measures how writes propagate between peers, which time them with their own clocks. The connector collects the peers'
+ * reports, and reports.ts derives the metrics and tables.
  */
 export const delivery: BuiltInChecker = {
   name: "delivery",
   title: "Between peers",
   check: null,
   appliesTo: ({ reportsDelivery }) => reportsDelivery === true,
-  // Only objectives say how much delivery is enough, so the checker has no property.
+  // Only objectives define how much delivery is enough, so this checker has no properties.
   properties: {},
   metrics: {
     message_latency: {

@@ -2,7 +2,10 @@ import type { AnalyzedRun, BuiltInJudgement } from "../checker.ts";
 import { readPeerTables } from "./read.ts";
 import { peersSection } from "./section.ts";
 
-/** The metrics of this checker are merged from the workers' measurements by their `merge` rules, so only the section is added here. */
+/**
+ * Adds the report section. The metrics are not computed here, because they are merged from the workers' measurements by
+ * their `merge` rules.
+ */
 export async function judge(run: AnalyzedRun): Promise<BuiltInJudgement | undefined> {
   const tables = await readPeerTables(run.folder);
   if (tables === null) return undefined;

@@ -27,14 +27,14 @@ const resyncs = z.array(
   }),
 );
 
-/** Rows of the tables in tables.ts, as far as the report draws them. */
+/** The rows of the tables in tables.ts, limited to the columns that the report uses. */
 export interface PeerTables {
   readonly pairs: z.output<typeof pairs>;
   readonly linkUse: z.output<typeof linkUse>;
   readonly resyncs: z.output<typeof resyncs>;
 }
 
-/** Tables of peer-to-peer measurements, which the first worker collects. */
+/** Reads the tables of peer-to-peer measurements, which the first worker collects. */
 export const readPeerTables = (runFolder: string): Promise<Optional<PeerTables>> => {
   const rowsOf = async (table: string): Promise<unknown> => {
     const file = `workers/0/${table}.parquet`;

@@ -7,31 +7,34 @@ import { peerTables } from "./tables.ts";
 
 const bytes = z.array(z.int().min(0));
 
-/** `GET /report` of a peer, see nodes/mesh/README.md. Times are ms since 1970; fields with a default are optional. */
+/**
+ * A peer's response to `GET /report` (see nodes/mesh/README.md). Times are in Unix milliseconds. Fields with a default
+ * are optional.
+ */
 export const reportSchema = z.object({
   name: z.string(),
   plan: z.string().nullable(),
   restarted: z.boolean().default(false),
   neighbours: z.array(z.string()),
-  /** Own writes of the measured time. */
+  /** The number of writes that this peer made during the measure phase. */
   written: z.int(),
-  /** Between two own writes. */
+  /** The longest interval between two of this peer's writes. */
   longestGapMs: z.number().optional(),
   /**
-   * How long the writes of others took to come, in µs, and how often. One that was overwritten before it came counts until the
-   * one in its place was there.
+   * A latency histogram for each other writer, as pairs of microseconds and count. If a write was overwritten before it
+   * arrived, its latency runs until the newer write arrived.
    */
   received: z.array(z.object({ writer: z.string(), latency: z.array(z.tuple([z.number(), z.int()])) })),
-  /** Periods in which the peer lacked writes over a second old. */
+  /** The periods in which the peer was missing writes that were more than a second old. */
   outages: z.array(z.object({ fromMs: z.number(), untilMs: z.number() })).default([]),
-  /** Updates that it sent over new links, with the length of the full document. */
+  /** The updates that the peer sent over new links, each with the size of the full document for comparison. */
   catchUps: z
     .array(z.object({ neighbour: z.string(), atMs: z.number(), sentBytes: z.int(), wholeBytes: z.int() }))
     .default([]),
   links: z
     .array(
       z.object({
-        /** Null for all that went over the peer's network interfaces. */
+        /** Null for the total traffic on the peer's network interfaces. */
         neighbour: z.string().nullable(),
         fromMs: z.number(),
         slotMs: z.number(),
@@ -43,16 +46,19 @@ export const reportSchema = z.object({
 });
 export type Report = z.output<typeof reportSchema>;
 
-/** All pairs of 200 peers. */
+/** The maximum number of writer-reader pairs to track, which is enough for all pairs of 200 peers. */
 const mostPairs = 40_000;
 
-/** Returns the peers whose writes are followed to all others: all of them, or evenly spaced ones in a network with too many pairs. */
+/**
+ * Returns the peers whose writes are tracked to all other peers. If there are too many pairs, an evenly spaced sample
+ * is returned.
+ */
 export function followedWriters<Peer>(peers: readonly Peer[]): Peer[] {
   const every = Math.ceil(peers.length ** 2 / mostPairs);
   return peers.filter((_, index) => index % every === 0);
 }
 
-/** µs and how often. */
+/** A latency histogram, as pairs of microseconds and count. */
 type Latencies = readonly (readonly [us: number, count: number])[];
 
 interface Pair {
@@ -63,14 +69,14 @@ interface Pair {
   readonly latencies: Latencies;
 }
 
-/** Reports of all peers, put together. */
+/** Combines the reports of all peers into metrics and tables. */
 export class Reports {
   readonly #reports: ReadonlyMap<number, Report>;
   readonly #ordinals: ReadonlyMap<string, number>;
   readonly #faults: readonly FaultEvidence[];
   readonly #pairs: readonly Pair[];
 
-  /** @param reports By the ordinals of their peers; those of peers that did not answer are absent. */
+  /** @param reports The reports by peer ordinal. Peers that did not respond are absent. */
   constructor(
     { endpoints }: Pick<RunSpec, "endpoints">,
     reports: ReadonlyMap<number, Report>,
@@ -176,7 +182,10 @@ export class Reports {
     };
   }
 
-  /** Removes the value of every metric of the whole mesh if a peer that was not killed has no report. It may be the worst peer. */
+  /**
+   * Invalidates all network-wide metrics if a peer that was not killed has no report, because that peer may have had
+   * the worst values.
+   */
   #withoutAllReports(): Measurements {
     const [pod] =
       [...this.#ordinals].find(
@@ -187,7 +196,7 @@ export class Reports {
       : Object.fromEntries(Object.keys(delivery.metrics).map((name) => [name, noReport(pod)]));
   }
 
-  /** A peer without a report, which may have received nothing. */
+  /** Returns a problem if a peer has no report or restarted unexpectedly. Such a peer may have received nothing. */
   #unknown(): { readonly problem: string } | undefined {
     for (const [pod, ordinal] of this.#ordinals) {
       const report = this.#reports.get(ordinal);
@@ -201,7 +210,7 @@ export class Reports {
     return undefined;
   }
 
-  /** A peer that has not caught up has no time in which it did. */
+  /** Returns a problem if a peer was still missing writes at the end, in which case its catch-up time is undefined. */
   #behindAtTheEnd(): { readonly problem: string } | undefined {
     const behind = this.#pairs.find(({ written, latencies }) => countOf(latencies) < written);
     if (behind === undefined) return undefined;
@@ -209,7 +218,10 @@ export class Reports {
     return { problem: `${reader} still lacked writes of ${writer ?? `peer ${behind.writer}`} at the end` };
   }
 
-  /** -1 for one that is no member of the network, such as an application that has joined it. */
+  /**
+   * Returns a neighbor's ordinal, or -1 if it is not a member of the network (for example, an application that joined
+   * it).
+   */
   #ordinalOf(neighbour: string | null): number | null {
     return neighbour === null ? null : (this.#ordinals.get(neighbour) ?? -1);
   }
@@ -218,7 +230,7 @@ export class Reports {
     return [...this.#reports].flatMap(([peer, { catchUps }]) => catchUps.map((one) => ({ peer, ...one })));
   }
 
-  /** All pairs but those with a reader that lost its records in a restart. */
+  /** Returns the writer-reader pairs, except those whose reader lost its records in a restart. */
   #makePairs(): Pair[] {
     const latencies = new Map<number, ReadonlyMap<number, Latencies>>();
     for (const [reader, { received, restarted }] of this.#reports) {
@@ -231,7 +243,8 @@ export class Reports {
     return followedWriters([...this.#ordinals.values()]).flatMap((writer) => {
       const hops = this.#hopsFrom(writer);
       const counts = [...latencies.values()].map((from) => countOf(from.get(writer) ?? []));
-      const written = Math.max(this.#reports.get(writer)?.written ?? 0, ...counts); // a restarted one has forgotten some
+      // A writer that restarted has lost part of its count.
+      const written = Math.max(this.#reports.get(writer)?.written ?? 0, ...counts);
       return [...latencies].flatMap(([reader, from]) =>
         reader === writer
           ? []
@@ -251,7 +264,10 @@ export class Reports {
     return hops;
   }
 
-  /** For each fault whose end was seen: the peers that were behind, and the time and bytes it took them to catch up. */
+  /**
+   * Returns one row for each fault with a confirmed end: how many peers were behind, and the time and bytes that they
+   * needed to catch up.
+   */
   #resyncs() {
     return this.#faults.flatMap((fault, position) => {
       const endMs = endOfFault(fault);
@@ -278,7 +294,7 @@ export class Reports {
   }
 }
 
-/** Neighbours that could not reach each other have their link again by then. */
+/** The time within which separated neighbors are expected to reconnect. */
 const reconnectMs = 2_000;
 
 const noReport = (pod: string) => ({ problem: `${pod} did not report the writes it received; check its log` });
@@ -287,8 +303,9 @@ const hits = ({ kind, members }: FaultEvidence, peer: number): boolean =>
   (kind === "kill" || kind === "start") && members.some(({ ordinal }) => ordinal === peer);
 
 /**
- * Returns how long a peer still lacked writes after the end of a fault, or after its restart if the fault killed it. The end is
- * confirmed only after the fault was lifted, and a peer that caught up between these two times needed 0 ms.
+ * Returns how long a peer was still missing writes after a fault ended, or after its restart if the fault killed it.
+ * The end of a fault is confirmed some time after the fault is removed. A peer that caught up between those two times
+ * counts as 0 ms.
  */
 function timeBehind({ outages, restarted }: Report, liftedMs: number, endMs: number, isKilled: boolean): number[] {
   const [first] = outages;
@@ -305,7 +322,10 @@ const bytesOf = (catchUps: Report["catchUps"]): { readonly part: number; readonl
 
 const countOf = (latencies: Latencies): number => latencies.reduce((sum, [, count]) => sum + count, 0);
 
-/** Has no value if no peer wrote, unlike when writes were made and none arrived. */
+/**
+ * Returns a latency percentile as a measurement. The measurement is omitted if no peer wrote, and is a problem if
+ * writes were made but none arrived.
+ */
 const durationAt = (name: string, latencies: Latencies, share: number, hasWritten: boolean): Measurements => {
   const value = percentile(latencies, share);
   if (value !== null) return { [name]: { value } };
@@ -315,7 +335,7 @@ const durationAt = (name: string, latencies: Latencies, share: number, hasWritte
 const pairLatency = ({ writer, reader, written, latencies }: Pair): Measurements =>
   durationAt(`message_latency.${writer}.${reader}`, latencies, 0.5, written > 0);
 
-/** In ms; null where there are none. */
+/** Returns a latency percentile in milliseconds, or null if there are no samples. */
 function percentile(latencies: Latencies, share: number): number | null {
   const rank = Math.max(1, Math.ceil(countOf(latencies) * share));
   let seen = 0;

@@ -8,7 +8,7 @@ import type { Optional } from "../../analysis/results/optional-files.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { PeerTables } from "./read.ts";
 
-/** Draws the peers' measurements of each other and of their links. */
+/** Renders the report section for peer-to-peer latency, catch-up times and link traffic. */
 export function peersSection(tables: NonNullable<Optional<PeerTables>>, summary: Summary, run: MeasuredRun): Html {
   if ("reason" in tables) return html`<p class="note">${tables.reason}</p>`;
   return html`${resyncTable(tables.resyncs, summary)}
@@ -38,7 +38,7 @@ function resyncTable(resyncs: PeerTables["resyncs"], { faults }: Summary): Html 
       );
 }
 
-/** The median latency from each peer to each other. */
+/** Renders a heat map of the median latency between each pair of peers. */
 function latencyMatrix(pairs: PeerTables["pairs"]): Html {
   const ordinals = [...new Set(pairs.flatMap(({ writer, reader }) => [writer, reader]))].sort((a, b) => a - b);
   const writers = new Set(pairs.map(({ writer }) => writer));
@@ -70,9 +70,9 @@ function latencyMatrix(pairs: PeerTables["pairs"]): Html {
 }
 
 const secondMs = 1000;
-const mostColumns = 90; // longer runs get wider columns
+const mostColumns = 90; // Longer runs get wider columns.
 
-/** Bytes that both ends of each link received, by time. */
+/** Renders a heat map of the traffic on each link over time, summed over both directions. */
 function linkMap(use: PeerTables["linkUse"], { startAtMs, spec: { phases } }: MeasuredRun): Html {
   const links = [
     ...Map.groupBy(

@@ -1,6 +1,6 @@
 import { column } from "../../schema/systems/system.ts";
 
-/** The measurements that peers make of each other and of their links. */
+/** The tables of peer-to-peer latency and link traffic, as measured by the peers. */
 export const peerTables = {
   pairs: {
     description: "One row for each pair of peers: how long writes from one took to reach the other.",

@@ -1,7 +1,7 @@
 import { writesNeeded } from "../../schema/workload/key-sample.ts";
 import type { BuiltInChecker } from "../checker.ts";
 
-/** Reads acknowledged writes back from every member after the load, and counts those that are gone. */
+/** Reads acknowledged writes back from every member after the load and counts those that were lost. */
 export const durability: BuiltInChecker = {
   name: "durability",
   title: "Durability",

@@ -4,14 +4,16 @@ import { sampledKeysOf } from "../../schema/workload/key-sample.ts";
 import type { OperationContext } from "../../workloads/core/connector.ts";
 import type { ChosenKey } from "./sampled-keys.ts";
 
-/** Writes that are sent this long before the planned time of a fault are guarded. */
+/** Writes sent up to this long before a fault's scheduled time are protected from being overwritten. */
 const beforeMs = 1_000;
-/** A fault acts up to this much later than planned, so writes stay guarded until then. */
+/** A fault can be injected up to this much later than scheduled, so writes are protected until then. */
 const afterMs = 2_000;
 
 interface Version {
   readonly number: number;
-  /** The planned time of the fault that the last write was close to. Later writes must not overwrite that write. */
+  /**
+   * The scheduled time of the fault that was close to the key's last write. Later writes must not overwrite that write.
+   */
   readonly faultMs: number | undefined;
 }
 
@@ -21,10 +23,12 @@ interface Version {
  * such as `key-v1`, and the retired key is read back after the load.
  */
 export class GuardedKeys {
-  /** The planned times of the faults that can lose data, since the start of the load. */
+  /** The scheduled times of the faults that can lose data, in milliseconds since the start of the load. */
   readonly #faultsMs: readonly number[];
   readonly #versions = new Map<string, Version>();
-  /** The number of keys that each fault may still retire. It bounds the additional data as for the sample. */
+  /**
+   * The number of keys that each fault may still retire. It limits the additional data to the size of the key sample.
+   */
   readonly #budgets: Map<number, number>;
 
   constructor({ faults, phases, workers, parameters }: Pick<RunSpec, "faults" | "phases" | "workers" | "parameters">) {
@@ -56,7 +60,10 @@ export class GuardedKeys {
     };
   }
 
-  /** A fault never acts early, so a write before its planned time hides no loss. */
+  /**
+   * Returns true if the key should be retired now, and charges the fault's budget. A fault is never injected early, so
+   * an overwrite before its scheduled time cannot hide a loss.
+   */
   #retires(faultMs: number | undefined, elapsedMs: number): boolean {
     if (faultMs === undefined || elapsedMs < faultMs) return false;
     const left = this.#budgets.get(faultMs) ?? 0;

@@ -46,10 +46,10 @@ export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
   };
 }
 
-/** Returns the properties that apply. The experiment decides that, so that a failed read-back cannot hide them. */
+/** Returns the properties that apply. They depend on the experiment, so a failed read-back cannot hide them. */
 function applicableProperties({ experiment, spec, workers, objectives }: MeasuredRun): string[] {
   const { judged, writes } = systemOf(experiment.network);
-  // A system without a list of the writes that are read back may have a connector that cannot read any.
+  // If a system does not list the writes that can be read back, its connector may not support read-back at all.
   const readsBack = workers.some(({ result }) => result.readsBack || result.durability !== null);
   const readable = judged?.lost_writes ?? (readsBack ? writes : []);
   const applies =
@@ -61,7 +61,10 @@ function applicableProperties({ experiment, spec, workers, objectives }: Measure
   return comparesMembers ? ["durability", "convergence"] : ["durability"];
 }
 
-/** Returns when the last write to any of these keys was acknowledged. The fault that lost it came soon after. */
+/**
+ * Returns the time at which the last write to any of these keys was acknowledged. The fault that lost the write
+ * occurred soon afterward.
+ */
 function lastWriteMs(examples: readonly LostWrite[], { workers, measureFromMs }: MeasuredRun): number | undefined {
   let lastUs = Number.NEGATIVE_INFINITY;
   for (const { events } of workers) {

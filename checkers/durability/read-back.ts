@@ -9,15 +9,15 @@ type Durability = NonNullable<WorkerResult["durability"]>;
 type Example = Durability["examples"][number];
 type Value = string | null | typeof overruled;
 
-/** Reads the present value of a key. */
+/** Reads the current value of a key. */
 export interface Reader {
-  /** Who can be asked; null stands for whichever member the connector chooses. */
+  /** The ordinals of the members that can be queried. Null lets the connector choose the member. */
   readonly members: readonly (number | null)[];
   /** @throws Error if the value cannot be read now */
   read(key: string, member: number | null): Promise<Value>;
 }
 
-/** The connector's way to read keys back; undefined where it has none. */
+/** Returns a reader that uses the connector's read-back method, or undefined if the connector has none. */
 export function readerOf(connector: Connector, endpoints: readonly Endpoint[]): Reader | undefined {
   const { readBack, readBackAt } = connector;
   if (readBackAt !== undefined) {
@@ -29,34 +29,37 @@ export function readerOf(connector: Connector, endpoints: readonly Endpoint[]): 
 
 export interface ReadBackOptions {
   readonly run: string;
-  /** Chooses the keys that are read where there are too many, and their order. */
+  /** Selects the keys to read if there are too many, and their order. */
   readonly random: Random;
-  /** Part of the time for reading back that has passed; none is left at 1. */
+  /** Returns the fraction of the read-back time limit that has elapsed. Reading stops at 1. */
   readonly timePassed: () => number;
-  /** Between two rounds. */
+  /** Waits between two rounds. */
   readonly pause: () => Promise<void>;
 }
 
 const mostExamples = 10;
-/** Requests in flight at a time. */
+/** The maximum number of concurrent requests. */
 const mostRequests = 96;
-/** A member that failed so often without an answer in between is asked again only in the next round. */
+/** After this many consecutive failures, a member is not queried again until the next round. */
 const mostFailures = 8;
-/** Part of the time that the first round may take: members that lack a write need the rest to catch up. */
+/** The fraction of the time limit that the first round may use. The rest lets members that lack a write catch up. */
 const firstRound = 0.5;
 
-/** A key is read from every member of a network up to this size, and from a sample of a larger one. */
+/**
+ * The largest network in which each key is read from every member. In larger networks, it is read from a sample of
+ * members.
+ */
 const mostAskedAll = 100;
-/** The smallest sample of members for a key, and the fewest keys that each member is asked for. */
+/** The minimum number of members to query per key, and of keys to read per member. */
 const sample = { members: 20, keys: 3 };
 
-/** A key and the members' latest answers for it. */
+/** A key and the latest value that each member returned for it. */
 interface Look {
   readonly expected: ExpectedKey;
-  /** The members that are asked first. */
+  /** The members to query first. */
   readonly members: Reader["members"];
   found: ReadonlyMap<number | null, Value>;
-  /** Why no member has returned its value; undefined until a member is queried. */
+  /** The reason why no member has returned a value. Undefined until a member is queried. */
   problem: string | undefined;
 }
 
@@ -64,12 +67,12 @@ const isExpected = ({ possible }: ExpectedKey, value: Value): boolean =>
   value === overruled || possible.has(fingerprint(value));
 
 /**
- * Reads written keys back from every member, or from a rotating sample of a large network, and compares.
- * Keys that some member lacks are read again until all members that
- * answer have them, or the time is over. Keys that no member returns count as unread, and nothing is concluded from
- * them; keys for which there was no time are left out.
+ * Reads written keys back and compares them with the expected values. Each key is read from every member, or from a
+ * rotating sample of members in a large network. Keys that a member lacks are reread until all responding members have
+ * them or time runs out. Keys that no member returns count as unread and do not affect the result. Keys that were not
+ * reached in time are omitted.
  *
- * @returns the result, and why keys could not be read
+ * @returns the result, and the reasons why keys could not be read
  */
 export async function checkDurability(
   log: WriteLog,
@@ -105,7 +108,7 @@ export async function checkDurability(
   };
 }
 
-/** Members that answered with a value that the key cannot have. */
+/** Returns the members that returned an unexpected value for the key, each with that value. */
 const lacking = ({ expected, found }: Pick<Look, "expected" | "found">): [member: number | null, value: Value][] =>
   [...found].filter(([, value]) => !isExpected(expected, value));
 
@@ -161,7 +164,7 @@ function exampleOf(look: Look, run: string): Example {
 
 async function lookAtAll(looks: readonly Look[], reader: Reader, timeLeft: () => boolean): Promise<void> {
   const failures = new Map<number | null, number>();
-  /** @returns the reason why the member did not answer */
+  /** Reads a key from one member into `found`. Returns the error message if the read failed. */
   const ask = async (key: string, member: number | null, found: Map<number | null, Value>) => {
     const failed = failures.get(member) ?? 0;
     if (failed >= mostFailures) return "members do not answer";
@@ -179,13 +182,14 @@ async function lookAtAll(looks: readonly Look[], reader: Reader, timeLeft: () =>
     while (timeLeft()) {
       const { value: look, done } = left.next();
       if (done) return;
-      // A member that lacked the write and no longer answers has not shown that it caught up.
+      // Earlier results are kept: a member that lacked the write and no longer responds has not been shown to have
+      // caught up.
       const found = new Map(look.found);
       const askAll = (members: Reader["members"]) =>
         Promise.all(members.map((member) => ask(look.expected.key, member, found)));
       const asked = new Set([...look.members, ...lacking(look).map(([member]) => member)]);
       const problems = await askAll([...asked]);
-      // A sample cannot show that a write is lost, so the other members are asked until one has it.
+      // A sample of members cannot prove that a write is lost, so the other members are queried until one has it.
       const isFound = () => lacking({ ...look, found }).length < found.size;
       const others = isFound() ? [] : reader.members.filter((member) => !asked.has(member));
       while (others.length > 0 && !isFound()) await askAll(others.splice(0, look.members.length));

@@ -8,7 +8,7 @@ import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
 import { checkDurability, readerOf } from "./read-back.ts";
 import { WriteLog } from "./write-log.ts";
 
-/** A worker whose pod is being deleted has 30 s in total. */
+/** The read-back time limit if the run is stopped early. A worker whose pod is being deleted has only 30 s in total. */
 const stoppedLimitMs = 5_000;
 
 /** Logs the writes of one worker and reads them back. Returns undefined if the connector cannot read keys back. */
@@ -21,7 +21,7 @@ export function record({ spec, index, connector, stop, hung }: DriverWorker): Bu
     completed: (operation) => writes.completed(operation),
     afterLoad: async (extraMs = 0) => {
       if (hung() > 0) {
-        // Such an operation may have written a value that the log does not contain.
+        // A hung operation may have written a value that the log does not contain.
         log("error", "operations never settled, so lost writes cannot be detected", { operations: hung() });
         return;
       }

@@ -3,11 +3,11 @@ import { type EventTable, effectOf } from "../../analysis/results/events.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 
 /**
- * Counts the keys that can reveal whether a fault lost writes. All other keys were overwritten after the fault and before anything
- * read them. With several faults, the highest count is returned. The result is undefined if no fault can lose data, nothing was
- * written before it, or an older event log has no keys.
+ * Counts the keys that can reveal whether a fault lost writes. All other keys were overwritten after the fault and
+ * before they were read. With several faults, the highest count is returned. The result is undefined if no fault can
+ * lose data, nothing was written before the fault, or the event log is from an older version that has no keys.
  *
- * @param enough Each fault takes a pass over all events, so counting stops when one fault has this many keys.
+ * @param enough The count at which to stop early. Each fault requires a pass over all events.
  */
 export function countRevealingKeys(
   { conductor, workers }: Pick<MeasuredRun, "conductor" | "workers">,
@@ -27,7 +27,10 @@ export function countRevealingKeys(
   return most;
 }
 
-/** Counts the keys with an acknowledged write before an instant, and those that were read before they were overwritten. */
+/**
+ * Counts the keys that had an acknowledged write before `atUs`, and those among them that were not overwritten before
+ * their next read.
+ */
 function countKeys({ accesses, rows, sentUs, completedUs }: EventTable, atUs: number) {
   if (accesses === null) return { written: 0, revealing: 0 };
   const written = new Set<number>();
