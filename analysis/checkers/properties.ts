@@ -15,8 +15,9 @@ type Declared = Pick<BuiltInChecker, "name" | "title" | "check" | "metrics" | "p
 type Requirements = Pick<Experiment, "objectives" | "waive">;
 
 /**
- * Decides the state of each property of a checker. The order of precedence is: a waiver, a violation, a doubt, a violation that an
- * objective allows, `notApplicable`, `notChecked`, and evidence. A property with none of these is unknown.
+ * Determines the state of each property of a checker. The order of precedence is: a waiver, a violation, an evidence
+ * gap, a violation that an objective allows, `notApplicable`, `notChecked`, and evidence. A property with none of these
+ * is unknown.
  *
  * @throws Error if the judgement names a property or a kind of violation that the checker does not declare
  */
@@ -55,7 +56,8 @@ export function outcomeOf(checker: Declared, judgement: BuiltInJudgement, experi
     const result = stateOf(name, title);
     return result === undefined ? [] : { name, checker: checker.name, title, ...result };
   });
-  // A doubt about the whole checker also concerns its metrics, so it remains if an objective may use one.
+  // An evidence gap that names no property also affects the checker's metrics, so it is kept if an objective may use
+  // one of them.
   const isAllWaived = properties.length > 0 && properties.every(({ waived }) => waived);
   const hasObjective = experiment.objectives.some(
     ({ metric }) => metric in checker.metrics || metric in judgement.metrics,
@@ -66,7 +68,7 @@ export function outcomeOf(checker: Declared, judgement: BuiltInJudgement, experi
 
 const withoutPeriod = (text: string): string => text.replace(/\.$/, "");
 
-/** A checker that declares no properties states its evidence in `coverage`. */
+/** Returns `coverage` as the evidence for a checker that declares no properties. */
 const coverageAsEvidence = ({ name }: Declared, { coverage }: BuiltInJudgement): Record<string, string> => ({
   [name]: coverage || "the checker reported no violation",
 });
@@ -96,7 +98,10 @@ function judgeViolation(
   return { ...violation, rule, property, isAllowed };
 }
 
-/** Objectives allow a violation only if its metric shows it, and all objectives on that metric accept the value. */
+/**
+ * Returns true if objectives allow a violation: its metric must reflect it, and every objective on that metric must
+ * accept the value.
+ */
 function isWithinObjectives(
   rule: BuiltInViolationKind,
   metrics: BuiltInJudgement["metrics"],

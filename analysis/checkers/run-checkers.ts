@@ -8,10 +8,10 @@ import type { CheckerOutcome, MeasuredRun } from "../measured-run.ts";
 import { LoggedOperation } from "../results/events.ts";
 import { outcomeOf } from "./properties.ts";
 
-/** Runs the built-in checkers of the run's system, and the project's own checkers that the run was started with. */
+/** Runs the built-in checkers of the run's system, and the custom checkers that the run was started with. */
 export async function runCheckers(run: MeasuredRun): Promise<CheckerOutcome[]> {
   const system = systemOf(run.experiment.network);
-  // The connector of any system can deliver the tables of a checker.
+  // Checkers that read tables apply to every system, because any connector can provide the tables.
   const builtIn = builtInCheckers.filter((one) => one.tables !== undefined || checkersOf(system).includes(one));
   const results: CheckerOutcome[] = [];
   for (const name of [...builtIn.map((one) => one.name), ...(run.spec.checkers ?? [])]) {
@@ -39,7 +39,7 @@ const doubt = z.strictObject({
 });
 const doubts = z.array(doubt).optional();
 const textsByProperty = z.record(z.string(), z.string().min(1)).optional();
-/** Unknown keys are refused, because a misspelled `violations` would otherwise pass the run. */
+/** Unknown keys are rejected, because a misspelled `violations` would otherwise pass the run. */
 const judgementSchema = z.strictObject({
   metrics: z.record(z.string(), z.number()),
   held: textsByProperty,
@@ -91,11 +91,13 @@ function* operationsOf({ workers }: MeasuredRun): Iterable<RecordedOperation> {
   }
 }
 
-/** True if a checker found a violation that no objective allows. */
+/** Returns true if a checker found a violation that no objective allows. */
 export const hasViolation = (checked: readonly CheckerOutcome[]): boolean =>
   checked.some(({ violations }) => violations.some(({ isAllowed }) => !isAllowed));
 
-/** Adds a missed objective for each violation that is not allowed, unless a written objective already reports it. */
+/**
+ * Adds a missed objective for each violation that is not allowed, unless a user-defined objective already reports it.
+ */
 export function withViolations(
   written: readonly ObjectiveResult[],
   checked: readonly CheckerOutcome[],

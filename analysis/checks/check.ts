@@ -1,14 +1,14 @@
 import type { Reason } from "../../schema/results/summary.ts";
 import type { Protocol } from "../measured-run.ts";
 
-/** Something a check found. A failure makes the run invalid; a warning does not. */
+/** A problem that a validity check found. A failure makes the run invalid; a warning does not. */
 export type Finding = Omit<Reason, "check"> & { readonly check?: string; readonly severity: "failure" | "warning" };
 
-/** Takes what a check finds. */
+/** Collects the findings of a validity check. */
 export class Findings {
   readonly all: Finding[] = [];
 
-  /** @param about `machine`: the machine or the drivers on it were too slow */
+  /** @param about `machine` if the cause is that the machine or the drivers on it were too slow */
   add(severity: Finding["severity"], text: string, fix: string, about?: "machine"): void {
     this.all.push({ severity, text, fix, ...(about && { machine: true }) });
   }
@@ -23,9 +23,9 @@ export class Findings {
 }
 
 /**
- * One question asked of a run before its numbers are believed.
+ * A validity check, which verifies one precondition for trusting the measurements of a run.
  *
- * @returns The measured figures, for the report: the reason why all is well where nothing was found. Null when the question
- *   does not arise.
+ * @returns A summary of the measured values, which the report shows if there are no findings. Null if the check does
+ * not apply.
  */
 export type Check<Run extends Protocol> = (run: Run, found: Findings) => string | null;

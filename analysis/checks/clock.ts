@@ -10,7 +10,10 @@ import { thresholds } from "./thresholds.ts";
 
 const fixes = reasons.clock;
 
-/** Clocks agree, every worker kept the plan's phases, and no time in the event log is impossible. */
+/**
+ * Checks that the clocks agree, that every worker followed the planned phases, and that the event log has no impossible
+ * timestamps.
+ */
 export const clockCheck: Check<WholeRun> = (run, found) => {
   const { workers, spec, startAtMs } = run;
   const resolution = resolutionOf(run);
@@ -39,7 +42,10 @@ function checkRoundTrip({ index, result }: WorkerData, found: Findings): void {
   }
 }
 
-/** The finest time between two machines' clocks that an objective judges, ms, and which objective that is. */
+/**
+ * Returns the largest clock drift that the objectives tolerate, in milliseconds, and a text that explains the effect of
+ * exceeding it.
+ */
 function resolutionOf({ objectives }: WholeRun): { readonly limitMs: number; readonly judged: string } {
   const bounds = objectives.flatMap(({ metric, max }) => (metric === "failover" && max !== undefined ? max : []));
   const limitMs = Math.min(thresholds.clockMovedMs, ...bounds.map((bound) => bound * thresholds.clockShareOfBound));
@@ -51,12 +57,18 @@ function resolutionOf({ objectives }: WholeRun): { readonly limitMs: number; rea
     : { limitMs, judged: "operations cannot be aligned with the planned phases and faults" };
 }
 
-/** Drift of a worker's clock from the conductor's between the two exchanges, ms; null with one exchange. */
+/**
+ * Returns the drift of a worker's clock relative to the conductor's, in milliseconds. Null if the offset was measured
+ * only once.
+ */
 export function clockDriftMs({ clock }: WorkerResult): number | null {
   return clock.end == null ? null : clock.end.offsetMs - clock.offsetMs;
 }
 
-/** A clock that went away from the conductor's during the run, as far as the exchanges prove it, or that was set. */
+/**
+ * Reports a clock that drifted from the conductor's by more than the measurement uncertainty, or that was stepped
+ * during the run.
+ */
 function checkMovement(
   { index, result }: WorkerData,
   { limitMs, judged }: ReturnType<typeof resolutionOf>,

@@ -18,7 +18,9 @@ import type { Check, Findings } from "./check.ts";
 import { reasons } from "./reasons.ts";
 import { thresholds } from "./thresholds.ts";
 
-/** Three records of the same operations, made apart: counters, histograms and the event log. */
+/**
+ * Checks that the three independent records of the operations agree: the counters, the histograms and the event log.
+ */
 export const agreementCheck: Check<WholeRun> = ({ workers }, found) => {
   for (const worker of workers) {
     const names = new Set([...Object.keys(worker.result.operations), ...worker.events.operations]);
@@ -47,7 +49,7 @@ function compareRecords(worker: WorkerData, name: string, found: Findings): void
   compare("operations offered", counted.offered, counted.sent + counted.dropped);
   compare("operations sent", counted.sent, latenciesUs.length);
   compare("operations answered", answered, latenciesUs.length);
-  // Only the intervals count the warm-up, whose operations checkers judge too.
+  // Only the intervals include warm-up operations, which checkers also evaluate.
   const completed = counted.intervals.reduce((sum, interval) => sum + interval.completed, 0);
   compare("operations of all phases", completed, logged);
   const counters: Readonly<Record<string, number>> = { ok: counted.succeeded, ...counted.errors };
@@ -63,7 +65,7 @@ function compareRecords(worker: WorkerData, name: string, found: Findings): void
   const agree = totals.map(([count, { totalCount }]) => compare("recorded latencies", count, totalCount, "histogram"));
   const exact = (nearestRank(latenciesUs, 0.99) ?? 0) / 1000;
   const recorded = percentilesMs(latency)?.p99 ?? 0;
-  // One µs of rounding on either side, and the width of a histogram bucket.
+  // The tolerance is 1 µs of rounding on each side, plus the width of a histogram bucket.
   if (!agree.includes(false) && Math.abs(recorded - exact) > 0.002 + exact * thresholds.histogramResolution) {
     differ(`p99 is ${formatMs(recorded)} by the histogram, ${formatMs(exact)} by the events`);
   }
@@ -86,7 +88,7 @@ function measuredEvents(worker: WorkerData, name: string) {
   return { outcomes: new Map([["ok", succeeded], ...outcomes]), latenciesUs: latenciesUs.all, logged };
 }
 
-/** Enough operations lie beyond every percentile an objective judges. */
+/** Checks that there are enough samples above every percentile that has an objective. */
 export const sampleCheck: Check<WholeRun> = (run, found) => {
   const { serve, more } = reasons["too-few-operations"];
   const all = [...run.totals.values()].reduce((sum, operation) => sum + operation.latency.totalCount, 0);
@@ -95,7 +97,7 @@ export const sampleCheck: Check<WholeRun> = (run, found) => {
   for (const metric of all === 0 ? [] : judged) {
     const wanted = parseMetric(metric, systemOf(run.experiment.network));
     if (wanted?.percentile === undefined || (wanted.checker !== undefined && wanted.measure !== "latency")) {
-      continue; // a checker counts the events of its own percentiles
+      continue; // Checkers verify the sample size of their percentiles themselves.
     }
     const needed = operationsNeeded(wanted.percentile);
     const count = measuredOperations(run, wanted);
@@ -107,7 +109,10 @@ export const sampleCheck: Check<WholeRun> = (run, found) => {
   return `${formatCount(all)} operations were measured, enough for every percentile judged.`;
 };
 
-/** Outages as short as the objective allows could be seen at all, above the noise of the undisturbed network. */
+/**
+ * Checks that an outage as short as the failover objective is distinguishable from the latency noise of the healthy
+ * network.
+ */
 export const failoverCheck: Check<WholeRun> = (run, found) => {
   const { failovers } = run;
   if (failovers.length === 0) {
@@ -124,7 +129,8 @@ export const failoverCheck: Check<WholeRun> = (run, found) => {
     found.add(judged.length > 0 ? "failure" : "warning", text, later);
   }
   if (bounds.length > 0) checkWatched(run, strictest, gapMs, found);
-  // Failover is known to one gap between writes, so one that is longer by more than that is a miss for certain.
+  // Failover is accurate to one write interval, so a value that exceeds the bound by more than one interval is a
+  // definite miss.
   const { failover = Number.POSITIVE_INFINITY } = run.metrics;
   if (gapMs > strictest && failover <= strictest + gapMs) {
     const text = `writes were due every ${formatMs(gapMs)}, so shorter outages may go undetected, but the failover objective is at most ${formatMs(strictest)}.`;
@@ -137,14 +143,20 @@ export const failoverCheck: Check<WholeRun> = (run, found) => {
   return `Normal latency is low enough to detect outages longer than ${formatMs(coarsest)}.`;
 };
 
-/** Mean time between writes that were due in the measure phase; failover is measured by these. */
+/**
+ * Returns the mean interval between scheduled writes in the measure phase, which is the resolution of the failover
+ * time.
+ */
 function writeGapMs({ spec, experiment, totals }: WholeRun): number {
   const names = servedOperations([...totals.keys()], systemOf(experiment.network).writes);
   const due = names.reduce((sum, name) => sum + (totals.get(name)?.offered ?? 0), 0);
   return spec.phases.measureMs / Math.max(1, due);
 }
 
-/** Finds faults so near the end that writes could still have been served in time, or have yet to be disturbed. */
+/**
+ * Reports faults that started too close to the end of the run to show whether they disrupted writes, or whether writes
+ * recovered in time.
+ */
 function checkWatched(
   { conductor, failovers, measureFromMs, spec }: WholeRun,
   boundMs: number,

@@ -15,7 +15,10 @@ import { thresholds } from "./thresholds.ts";
 
 const { relieve, tooSlow } = reasons["driver-saturated"];
 
-/** The load was offered as planned, and the latencies are the network's, not the driver's. */
+/**
+ * Checks that the load was offered as planned, and that the latencies come from the network rather than from the
+ * driver.
+ */
 export const saturationCheck: Check<WholeRun> = (run, found) => {
   const { spec, workers, totals } = run;
   const all = [...totals.values()];
@@ -35,7 +38,10 @@ export const saturationCheck: Check<WholeRun> = (run, found) => {
   return `${formatRatio(offered === 0 ? 0 : sent / offered)} of ${formatCount(offered)} operations due were sent, 99 % of them within ${formatMs(lateness)} of their due time.`;
 };
 
-/** Open arrival fixes how much is offered; less means the driver fell behind its own schedule. */
+/**
+ * Checks the offered load of an open-model run. Fewer operations than planned mean that the driver fell behind its
+ * schedule.
+ */
 function checkOffered(spec: RunSpec, offered: number, found: Findings): void {
   if (spec.arrival.kind !== "open") {
     return;
@@ -46,7 +52,7 @@ function checkOffered(spec: RunSpec, offered: number, found: Findings): void {
     warmupMs + measureMs,
   );
   const byChance = spec.arrival.process === "poisson" ? thresholds.poissonSigmas * Math.sqrt(planned) : 0;
-  // Each worker's schedule may begin or end one operation beside the phase.
+  // Each worker's count can be off by one operation at the phase boundaries.
   const least = planned * thresholds.minOfferedShare - byChance - spec.workers;
   const most = planned / thresholds.minOfferedShare + byChance + spec.workers;
   if (offered < least || offered > most) {
@@ -55,7 +61,7 @@ function checkOffered(spec: RunSpec, offered: number, found: Findings): void {
   }
 }
 
-/** Actual minus intended send time of each operation in the measure phase, ms. */
+/** Returns the actual minus the scheduled send time of each operation in the measure phase, in milliseconds. */
 function latenessOf(worker: WorkerData): Float64Array {
   const late = new Numbers();
   eachOperation([worker], ({ measured, intendedUs, sentUs }) => {
@@ -67,10 +73,10 @@ function latenessOf(worker: WorkerData): Float64Array {
 }
 
 /**
- * Share of a worker's latency that the worker made itself: by sending late or, with closed arrival, by noticing answers
- * late. Such delay only ever makes latency look worse. So a bound that is met is met in spite of it and the run stands,
- * with a remark; a bound that is missed may be missed because of it. A driver late by half of what it measures at the
- * median does not offer the load it was asked for, whatever is judged.
+ * Checks how much of the latency a worker caused itself, by sending late or, in the closed model, by processing
+ * responses late. This delay can only increase latency. If the objectives are met anyway, the run stays valid with a
+ * warning. If one is missed, the delay may be the cause, so the run is invalid. A delay of more than half the median
+ * latency always invalidates the run, because the driver did not offer the configured load.
  */
 function checkOwnDelay(worker: WorkerData, lateByMs: Float64Array, run: WholeRun, found: Findings): void {
   const operations = Object.values(worker.result.operations);
@@ -80,7 +86,7 @@ function checkOwnDelay(worker: WorkerData, lateByMs: Float64Array, run: WholeRun
   }
   const isOpen = run.spec.arrival.kind === "open";
   const { p50, p99, max } = worker.result.health.eventLoopDelayMs;
-  // Only three percentiles of the event loop are known; the next one out stands for those between.
+  // Only p50, p99 and the maximum of the event loop delay are known, so the other percentiles use the next higher one.
   const delayMs = isOpen
     ? byPercentile((name) => nearestRank(lateByMs, quantiles[name]) ?? 0)
     : { p50, p90: p99, p95: p99, p99, p999: max, max };
@@ -102,7 +108,7 @@ function checkOwnDelay(worker: WorkerData, lateByMs: Float64Array, run: WholeRun
   }
 }
 
-/** Latency percentiles whose objective is missed. */
+/** Returns the latency percentiles whose objective is missed. */
 function missedPercentiles(run: WholeRun): { metric: string; percentile: PercentileName }[] {
   return run.objectives.flatMap(({ metric, max = Number.POSITIVE_INFINITY }) => {
     const wanted = latencyMetric(metric, run);
@@ -110,7 +116,10 @@ function missedPercentiles(run: WholeRun): { metric: string; percentile: Percent
   });
 }
 
-/** Signs of a driver near its limits: they only warn, since what they may lead to is measured by the check above. */
+/**
+ * Warns if a driver is close to its resource limits. It never fails a run, because `saturationCheck` measures the
+ * actual consequences.
+ */
 export const busyCheck: Check<WholeRun> = ({ spec, workers }, found) => {
   const { measureMs } = spec.phases;
   for (const { index, result } of workers) {

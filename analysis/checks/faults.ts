@@ -71,11 +71,14 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protoco
   }
 }
 
-/** The members of a node or zone are known only once the fault has acted. */
+/** Returns the target of a fault. The members on a node or in a zone are known only after the fault is injected. */
 const targetOf = ({ target }: Pick<PlannedMemberFault, "target">, evidence: FaultEvidence) =>
   isPlace(target) ? (evidence.target ?? target) : target;
 
-/** True if the plan does not determine when a fault starts or whom it hits, so that validation could not rule out a collision. */
+/**
+ * Returns true if a fault's start time or members are determined at run time, so validation could not rule out an
+ * overlap with another fault.
+ */
 const isUnforeseen = (fault: PlannedFault): boolean =>
   isBlockEvent(fault.when) || ("target" in fault && isPlace(fault.target));
 
@@ -89,7 +92,8 @@ function checkHeight(fault: FaultEvidence, found: Findings): void {
 
 function checkCollisions(fault: FaultEvidence, { spec, conductor }: Protocol, found: Findings): void {
   const name = faultName(fault);
-  const later = spec.faults.filter((other) => isUnforeseen(other) && other.index > fault.index); // they report the collision
+  // These faults report the overlap when they are checked.
+  const later = spec.faults.filter((other) => isUnforeseen(other) && other.index > fault.index);
   for (const other of conductor.faults) {
     if (other.index === fault.index || later.some(({ index }) => index === other.index)) continue;
     const pod = fault.members.find(({ pod }) => lastsUntil(fault, other, pod) && lastsUntil(other, fault, pod))?.pod;
@@ -98,10 +102,13 @@ function checkCollisions(fault: FaultEvidence, { spec, conductor }: Protocol, fo
   }
 }
 
-/** True if one fault hit a member, and had not ended there when the other acted. A crash may end a fault. */
+/**
+ * Returns true if the first fault affected `pod` and had not ended there when the second fault started. A crash may end
+ * a fault.
+ */
 const lastsUntil = (one: FaultEvidence, { actedAtMs }: FaultEvidence, pod: string): boolean =>
   actedAtMs !== null &&
-  faultTraits[one.kind].changes === undefined && // actions wait for faults, and may overlap them
+  faultTraits[one.kind].changes === undefined && // Actions wait for faults, and may overlap them.
   one.members.some((hit) => hit.pod === pod && !hit.endedByCrash && (hit.readyAtMs ?? Infinity) > actedAtMs);
 
 /** Checks that the fault affected links and ended on time. The `links` check verifies the effect on packets. */
@@ -156,7 +163,7 @@ function checkTarget(planned: PlannedMemberFault, evidence: FaultEvidence, found
   }
 }
 
-/** Checks that the affected members restarted, in a new pod if theirs was deleted, and after the requested downtime. */
+/** Checks that the affected members restarted after the requested downtime, and that deleted pods were replaced. */
 function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, found: Findings): void {
   const name = faultName(planned);
   const { forMs } = planned;

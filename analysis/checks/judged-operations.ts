@@ -11,7 +11,10 @@ import { reasons } from "./reasons.ts";
 
 const fixes = reasons["nothing-judged"];
 
-/** The load gave every objective something to judge. What the network then made of it is a result, not a doubt. */
+/**
+ * Checks that the load produced data for every objective. Operations that the network failed count as data, so they do
+ * not invalidate the run.
+ */
 export const judgedCheck: Check<WholeRun> = (run, found) => {
   const metrics = [...new Set(run.objectives.map(({ metric }) => metric))];
   for (const metric of metrics) {
@@ -42,6 +45,9 @@ function whyUnjudged(metric: string, run: WholeRun): string | undefined {
     : undefined;
 }
 
-/** One that is too long is a miss, though nothing new was sent meanwhile: users may have waited for answers. */
+/**
+ * Returns true if the `gap` objective is missed. This counts even if nothing was sent during the gap, because
+ * closed-model users may have been waiting for responses.
+ */
 const isTooLong = ({ objectives, metrics: { gap = 0 } }: WholeRun): boolean =>
   objectives.some(({ metric, max = Number.POSITIVE_INFINITY }) => metric === "gap" && gap > max);

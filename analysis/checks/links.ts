@@ -11,10 +11,13 @@ import type { Check, Findings } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 const fixes = reasons.links;
-/** The conductor looks for new pods every half second; most need longer than that to serve. */
+/**
+ * The maximum time that a replacement pod may serve before a link fault applies to it. The conductor polls for new pods
+ * every 500 ms, and most pods take longer to become ready.
+ */
 const mostUnchangedMs = 1_000;
 
-/** Every link was as asked for, and those of which nothing was asked were as ever. */
+/** Checks that every shaped link behaved as configured, and that all other links were unaffected. */
 export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   const { network, faults, startAtMs } = conductor;
   const { profile } = spec.linkAgents ?? {};
@@ -61,7 +64,10 @@ function summaryOf(periods: readonly LinkPeriod[], comparisons: readonly Compari
   return `${formatCount(probes)} probes over ${plural(links, "link")}${sample} matched the configuration, with delays within ${formatMs(Math.max(0, ...farthest))} at the median.`;
 }
 
-/** Reports pods whose probe counts are incomplete. Their links are not judged, so a fault on these links is not proved. */
+/**
+ * Reports pods whose probe counts are incomplete. Their links are not evaluated, so a fault on these links is
+ * unverified.
+ */
 function checkCounted(period: LinkPeriod, measureFromMs: number, found: Findings): void {
   const { miscounted } = period;
   if (miscounted.pods.length === 0) return;
@@ -69,7 +75,7 @@ function checkCounted(period: LinkPeriod, measureFromMs: number, found: Findings
   found.failure(text, fixes.quieter, "machine");
 }
 
-/** Finds links outside the tolerance; what is wrong in the same way in several stretches of the run is told once. */
+/** Reports links outside the tolerance. A deviation that recurs in several periods of the run is reported once. */
 function checkAsked(comparisons: readonly Comparison[], measureFromMs: number, found: Findings): void {
   const wrong = comparisons.filter(({ off, isOffTogether }) => off.length > 0 || isOffTogether);
   for (const alike of Map.groupBy(wrong, ({ aspect, asked }) => `${aspect} ${asked}`).values()) {
@@ -88,7 +94,10 @@ function checkAsked(comparisons: readonly Comparison[], measureFromMs: number, f
   }
 }
 
-/** True where links that were left alone had late packets too, then or around that time, and these explain what is off. */
+/**
+ * Returns true if the machine caused the deviation: unshaped links also had delayed packets at about the same time,
+ * which explains it.
+ */
 function isOfMachine({ aspect, asked, period, off }: Comparison): boolean {
   if (period.wanderMs > linkTolerances.delayMs) return ["delay", "jitter", "bandwidth"].includes(aspect);
   const hadStalls = period.readings.some(({ usualSpreadMs }) => (usualSpreadMs ?? 0) > linkTolerances.latePacketsMs);
@@ -100,7 +109,7 @@ function isOfMachine({ aspect, asked, period, off }: Comparison): boolean {
   return hadStalls && (aspect === "bandwidth" || (aspect === "delay" && off.every(isOnlyHeldUp)));
 }
 
-/** `had a delay of 0.1 ms, 49.9 ms off the 50 ms asked for` */
+/** Describes a deviation, such as `had a delay of 0.1 ms, 49.9 ms off the 50 ms asked for`. */
 function differs(aspect: LinkAspect, asked: number, reading: LinkReading): string {
   const { link } = reading;
   const found = aspects[aspect].measured(reading);
@@ -118,7 +127,7 @@ function differs(aspect: LinkAspect, asked: number, reading: LinkReading): strin
   return `${measured}, and ${link.shape === undefined ? "should have been unchanged" : "none was asked for"}`;
 }
 
-/** For shares of packets that only all links together show to be wrong. */
+/** Describes a deviation in a packet ratio that is significant only across all links combined. */
 function together({ aspect, asked, readings }: Comparison): string {
   const shares = readings.map((reading) => aspects[aspect].measured(reading) ?? 0);
   const mean = shares.reduce((sum, share) => sum + share, 0) / shares.length;
@@ -134,7 +143,7 @@ interface NamedChange extends LinkChange {
   readonly name: string;
 }
 
-/** Finds changes of links that too few probes were sent to prove. */
+/** Reports link changes for which too few probes were sent to verify the effect. */
 function checkProven({ name, ...change }: NamedChange, comparisons: readonly Comparison[], found: Findings): void {
   const outcomes = outcomesOf(change, comparisons);
   if (outcomes.length > 0 && outcomes.every(({ probes }) => probes === 0)) {
@@ -147,7 +156,7 @@ function checkProven({ name, ...change }: NamedChange, comparisons: readonly Com
   }
 }
 
-/** Finds pods that took a member's place and served for a while before the change was on their links too. */
+/** Reports replacement pods that served for too long before the change was applied to their links. */
 function checkReplacements(
   { name, fault, links }: NamedChange,
   { periods }: NetworkEvidence,
@@ -157,7 +166,7 @@ function checkReplacements(
   const concerned = periods.filter((period) => fault === undefined || period.faults.includes(fault));
   const fromAtMs = concerned[0]?.fromAtMs ?? 0;
   const toAtMs = concerned.at(-1)?.toAtMs ?? 0;
-  if (concerned.some(({ pods }) => pods === undefined)) return; // older results do not tell which pod was measured
+  if (concerned.some(({ pods }) => pods === undefined)) return; // Older results do not record which pod was measured.
   for (const { pod, replacementUid, readyAtMs } of faults.flatMap(({ members }) => members)) {
     const isConcerned = links === undefined || links.countFrom(pod) + links.countTo(pod) > 0;
     if (!isConcerned || replacementUid === null || readyAtMs === null) continue;
@@ -171,7 +180,7 @@ function checkReplacements(
   }
 }
 
-/** Links that were left alone were late too: that is the machine. */
+/** Warns if unshaped links also had delayed packets, which indicates a busy machine. */
 function checkOthers(periods: readonly LinkPeriod[], measureFromMs: number, found: Findings): void {
   const [worst] = periods.toSorted((a, b) => b.wanderMs - a.wanderMs);
   if (worst !== undefined && worst.wanderMs > linkTolerances.delayMs) {
@@ -181,8 +190,8 @@ function checkOthers(periods: readonly LinkPeriod[], measureFromMs: number, foun
 }
 
 /**
- * A conductor that ends leaves all links alone, and the one that takes its place knows only of the time since: what was
- * measured must begin before the measure phase does.
+ * Checks that the profile was measured on the links before the measure phase started. A conductor that exits restores
+ * all links, and its replacement only has measurements since its own start.
  */
 function checkProfile({ periods }: NetworkEvidence, name: string, measureFromMs: number, found: Findings): void {
   const first = periods.find(isChanged);
@@ -197,7 +206,7 @@ function checkProfile({ periods }: NetworkEvidence, name: string, measureFromMs:
 const isChanged = ({ links }: NetworkEvidence["periods"][number]): boolean =>
   links.some(({ shape }) => shape !== undefined);
 
-/** Reads the accounts of the agents and of the conductor that leads them. */
+/** Reports the problems that the fault agents and the conductor recorded. */
 function checkAgents(
   { periods, agents, problems, undisturbed }: NetworkEvidence,
   faults: readonly FaultEvidence[],

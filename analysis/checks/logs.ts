@@ -6,7 +6,10 @@ import { plural } from "../report/format.ts";
 import type { Check } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
-/** A line that is missing, or that a pattern could not be matched against, may be one that an objective forbids. */
+/**
+ * Checks that the logs are complete and that each pattern could be evaluated. Otherwise, a line that an objective
+ * forbids could go unnoticed.
+ */
 export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, logged }, found) => {
   const judged = objectives.flatMap(({ log, min = 0, max = Number.POSITIVE_INFINITY }) =>
     log === undefined ? [] : { log, min, max, lines: logged.find((one) => one.log === log) },
@@ -18,7 +21,7 @@ export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, logged }
     if (conductor.logs?.problem === undefined) return null;
     found.warning(missing, fixes.fewer);
   } else if (problem !== undefined) {
-    // More lines cannot turn too many into few enough, but they can reach a minimum.
+    // Missing lines cannot fix a count that already exceeds its maximum, but they could make a count reach its minimum.
     const failsAnyway = judged.some(({ max, lines }) => (lines?.count ?? 0) > max && lines?.problem === undefined);
     found.add(failsAnyway ? "warning" : "failure", missing, fixes.fewer);
   }
@@ -37,7 +40,10 @@ export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, logged }
   return `The members' logs were complete for ${plural(judged.length, "objective")}.`;
 };
 
-/** Kubernetes counts only the restarts of containers, so a crash inside a running container needs other evidence. */
+/**
+ * Warns of crashes inside a running container. Kubernetes counts only container restarts, so these crashes need other
+ * evidence.
+ */
 export const hiddenRestartsCheck: Check<WholeRun> = (
   { experiment: { network, workload }, conductor, crashReports },
   found,
@@ -65,5 +71,5 @@ export const hiddenRestartsCheck: Check<WholeRun> = (
   return found.all.length === 0 ? null : "Crashes inside a container are not counted.";
 };
 
-/** The conductor learns within this time that a container has ended. */
+/** The maximum time that the conductor needs to detect that a container has exited. */
 const noticedWithinMs = 5_000;

@@ -12,7 +12,10 @@ import { thresholds } from "./thresholds.ts";
 
 type Second = NonNullable<WorkerData["result"]["health"]["supply"]>[number];
 
-/** Signs that a driver or its node was short of CPU: a share, its bound, and words for it. */
+/**
+ * Returns the indicators of a CPU shortage on a driver or its node, each as a getter for a ratio, a threshold and a
+ * description.
+ */
 const shortageSigns = (maxStolen: number): (readonly [(second: Second) => number | null, number, string])[] => [
   [({ nodeStolen }) => nodeStolen, maxStolen, "the hypervisor withheld CPU time from the node"],
   [({ nodeBusy }) => nodeBusy, thresholds.maxNodeBusy, "the node had no CPU left"],
@@ -21,13 +24,12 @@ const shortageSigns = (maxStolen: number): (readonly [(second: Second) => number
   [({ loopBusy }) => loopBusy, thresholds.maxLoopBusy, "the driver's event loop was saturated"],
 ];
 
-/** By second after the shared start: the sign of a shortage, or null where there was none. */
+/** Maps each second since the start of the run to the description of its CPU shortage, or to null if there was none. */
 type Shortages = ReadonlyMap<number, string | null>;
 
 /**
- * An objective that is missed while nothing on the machine gets the CPU it wants says nothing about the network. The time
- * that counts is that of the operations which failed or were too slow: a machine that was busy before or after is no
- * excuse, nor is one with CPU to spare.
+ * Invalidates a run that missed an objective during a CPU shortage, because such a miss is no evidence against the
+ * network. Only shortages that coincide with the failed or slow operations count, not those before or after them.
  */
 export const machineCheck: Check<WholeRun> = (run, found) => {
   const shortages = run.workers.map((worker) => shortagesOf(worker, thresholds.maxNodeStolen));
@@ -54,13 +56,14 @@ function shortagesOf({ result }: WorkerData, maxStolen: number): Shortages {
   return known;
 }
 
-/** A hypervisor that withholds less than this share of the CPU time can slow a network down, but cannot stop it. */
+/** A hypervisor that steals less than this fraction of the CPU time can slow a network down, but cannot halt it. */
 export const haltingStolenShare = 0.5;
 
 /**
- * Returns true if drivers or their nodes were short of CPU in at least half of a period. Times are milliseconds since 1970.
+ * Returns true if drivers or their nodes were short of CPU in at least half of a period. Times are in epoch
+ * milliseconds.
  *
- * @param maxStolen The share of stolen CPU time above which a second counts as a shortage
+ * @param maxStolen The fraction of stolen CPU time above which a second counts as a shortage
  */
 export function wasShortOfCpu(
   { workers, startAtMs }: Pick<MeasuredRun, "workers" | "startAtMs">,
@@ -73,10 +76,11 @@ export function wasShortOfCpu(
   return seconds.length > 0 && 2 * seconds.filter(([, sign]) => sign !== null).length >= seconds.length;
 }
 
-/** The machine is to blame when most of the operations that count against an objective fell into a shortage. */
+/** Invalidates the run if most of the operations that count against an objective ran during a CPU shortage. */
 function checkObjective(run: WholeRun, objective: Objective, shortages: readonly Shortages[], found: Findings): void {
   const counted = countSigns(run, shortages, troubleOf(run, objective));
-  const signs = counted.size > 0 ? counted : countSigns(run, shortages, () => true); // rates have no single culprits
+  // A missed rate cannot be attributed to individual operations, so all of them count.
+  const signs = counted.size > 0 ? counted : countSigns(run, shortages, () => true);
   const all = [...signs.values()].reduce((sum, count) => sum + count, 0);
   const excused = 1 - (signs.get(null) ?? 0) / all;
   const [main] = [...signs].filter(([sign]) => sign !== null).sort(([, a], [, b]) => b - a);
@@ -87,7 +91,7 @@ function checkObjective(run: WholeRun, objective: Objective, shortages: readonly
   found.failure(text, reasons["machine-starved"].quieter, "machine");
 }
 
-/** Operations of the measure phase by the sign of shortage they fell into, null for none. */
+/** Counts the operations of the measure phase by the CPU shortage that they ran in. The key null means no shortage. */
 function countSigns(run: WholeRun, shortages: readonly Shortages[], counts: (operation: LoggedOperation) => boolean) {
   const signs = new Map<string | null, number>();
   run.workers.forEach((worker, position) => {
@@ -101,7 +105,10 @@ function countSigns(run: WholeRun, shortages: readonly Shortages[], counts: (ope
   return signs;
 }
 
-/** Tells the operations that count against an objective: those that failed, and those slower than it allows. */
+/**
+ * Returns a predicate for the operations that count against an objective: those that failed or were slower than it
+ * allows.
+ */
 function troubleOf(run: WholeRun, { metric, max }: Objective): (operation: LoggedOperation) => boolean {
   const latency = latencyMetric(metric, run);
   const names = latency?.subject === "writes" ? systemOf(run.experiment.network).writes : [latency?.subject];
@@ -110,7 +117,10 @@ function troubleOf(run: WholeRun, { metric, max }: Objective): (operation: Logge
   return ({ name, ok, latencyMs }) => (latency === undefined || names.includes(name)) && (!ok || latencyMs > allowedMs);
 }
 
-/** The sign of shortage where there was one for at least half of the seconds in which an operation waited. */
+/**
+ * Returns the description of a CPU shortage if there was one for at least half of the operation's duration, and
+ * otherwise null.
+ */
 function signDuring(
   { intendedUs, completedUs }: LoggedOperation,
   startAtMs: number,

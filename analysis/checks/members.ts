@@ -12,10 +12,10 @@ import { reasons } from "./reasons.ts";
 export type RunInCluster = Protocol & Pick<RunData, "experiment" | "environment">;
 
 const fixes = reasons.members;
-/** A pod that waits longer for a node stays down noticeably longer than the experiment asked for. */
+/** The wait for a node above which a member is down noticeably longer than the experiment specifies. */
 const longWaitMs = 15_000;
 
-/** Checks that only the experiment took members from the network: no node failure, eviction or other outside change did. */
+/** Checks that no member was removed by something outside the experiment, such as a node failure or an eviction. */
 export const membersCheck: Check<RunInCluster> = (run, found) => {
   const { members, startAtMs, endedInWarmUp } = run.conductor;
   if (members === undefined || startAtMs === null) return null;
@@ -62,6 +62,6 @@ export const membersCheck: Check<RunInCluster> = (run, found) => {
   return `${plural(members.pods.length, "pod")} of the network; none was deleted or replaced from outside the experiment.`;
 };
 
-/** Counted from the start of the measure phase. */
+/** Formats a time relative to the start of the measure phase. */
 const timeText = (ms: number): string =>
   ms < 0 ? `${formatMs(-ms)} before the measure phase` : `${formatMs(ms)} into the measure phase`;

@@ -8,7 +8,7 @@ import { thresholds } from "./thresholds.ts";
 
 const { longer, quieter } = reasons["noise-floor"];
 
-/** Objectives have to be coarser than the noise of the run and of the machine under it. */
+/** Checks that random variation, in the run or on the machine, is too small to decide an objective. */
 export const noiseCheck: Check<WholeRun> = (run, found) => {
   const { noise, workers, objectives } = run;
   const idle = workers.flatMap(({ index, result }) => {
@@ -33,7 +33,7 @@ export const noiseCheck: Check<WholeRun> = (run, found) => {
   return `${told === "" ? "Too few operations to estimate the run's noise." : `Random variation (95 %): ${told}.`}${machine}`;
 };
 
-/** Finds a value so near its bound that chance decided. */
+/** Warns if a value is so close to its bound that random variation may have decided the result. */
 function checkNoise({ noise, metrics }: WholeRun, { metric, min, max }: Objective, found: Findings): void {
   const floor = noise[metric];
   const value = metrics[metric];
@@ -45,8 +45,8 @@ function checkNoise({ noise, metrics }: WholeRun, { metric, min, max }: Objectiv
 }
 
 /**
- * Finds a missed bound that the machine, with nothing to do, does not keep either. A miss by more than the machine's delay is
- * not its doing.
+ * Reports a missed latency bound that even the idle machine's timer delay exceeds. A miss by more than that delay is
+ * not attributed to the machine.
  */
 function checkIdle(run: WholeRun, { metric, max }: Objective, idleMs: number, found: Findings): void {
   const value = latencyMetric(metric, run) === undefined ? undefined : run.metrics[metric];

@@ -35,7 +35,7 @@ import { reasons } from "./reasons.ts";
 
 const fixes = reasons.expressions;
 
-/** One objective with its data. */
+/** A PromQL objective with the data that is needed to validate it. */
 interface Subject {
   readonly run: WholeRun;
   readonly objective: Objective;
@@ -45,7 +45,10 @@ interface Subject {
   readonly down: readonly Downtime[];
 }
 
-/** A pass needs data from every member for all of the judged time. A run that missed an objective fails without it, too. */
+/**
+ * Checks that Prometheus has data from every member for the entire evaluated period. If the run missed an objective
+ * anyway, data gaps are only warnings.
+ */
 export const expressionsCheck: Check<WholeRun> = (run, found) => {
   const judged = run.objectives.filter(({ promql }) => promql !== undefined);
   if (judged.length === 0) return null;
@@ -91,7 +94,7 @@ function whyNoValue({ metric, promql }: Objective, evaluation: Evaluation | unde
   return [`The expression ${metric} never had a value.${hint}`, fix];
 }
 
-/** Older results have neither scrape times nor NaN values. */
+/** Checks results in the older format, which has neither scrape times nor NaN values. */
 function checkOlderResults(objective: Objective, values: number, run: WholeRun, found: Findings): void {
   const lastsMs = objective.during === "run" ? run.spec.phases.measureMs : lengthOf(timeJudged(objective, run));
   const evaluations = Math.floor(lastsMs / evaluationMs);
@@ -106,7 +109,10 @@ function checkOlderResults(objective: Objective, values: number, run: WholeRun, 
 const at = (atMs: number | undefined, { measureFromMs }: WholeRun): string =>
   `${(((atMs ?? 0) - measureFromMs) / 1000).toFixed(1)} s`;
 
-/** An aggregation hides a member that is not scraped, and the look-back of Prometheus repeats old samples. */
+/**
+ * Reports missed scrapes. An aggregation hides a member that is not scraped, and the Prometheus lookback repeats stale
+ * samples.
+ */
 function checkScrapes({ run, evaluation, traits, windows, down }: Subject, found: Findings): void {
   const hasSource = evaluation.inputs.some(({ members, others }) => members.length + others.length > 0);
   if (!hasSource && traits.selectors.some(({ name }) => name !== undefined)) {
@@ -127,7 +133,7 @@ function checkScrapes({ run, evaluation, traits, windows, down }: Subject, found
   }
 }
 
-/** A member can answer every scrape and still omit the metric, or report NaN or an old sample for it. */
+/** Reports members that respond to scrapes but omit the metric, or report NaN or a stale sample for it. */
 function checkPresence({ run, objective, evaluation, traits, windows, down }: Subject, found: Findings): void {
   if (isUnusedCounter(objective, evaluation)) {
     found.warning(`No member ever exported ${objective.promql}, so it counts as 0.`, `${fixes.absent} ${fixes.names}`);
@@ -148,7 +154,7 @@ function checkPresence({ run, objective, evaluation, traits, windows, down }: Su
     for (const window of windows) {
       const all = members.map((member) => ({ pod: member.pod, ...presenceOf(member, window, down) }));
       for (const { pod, stops, starts } of all) {
-        // A metric of the leader moves to another member.
+        // A metric that only the leader exports can move to another member.
         const moved = (atMs: number) =>
           all.some((other) => other.pod !== pod && other.starts.some((ms) => Math.abs(ms - atMs) < 2 * evaluationMs));
         const stop = stops.find((atMs) => !moved(atMs));
@@ -174,13 +180,16 @@ function checkPresence({ run, objective, evaluation, traits, windows, down }: Su
   }
 }
 
-/** False if the expression says what a missing series means, or bounds counters that appear with their first event. */
+/**
+ * Returns false if the expression handles missing series, or puts only an upper bound on counters that appear with
+ * their first event.
+ */
 const requiresEveryMember = (
   { min }: Objective,
   { handlesAbsence, filters, countsEvents }: ExpressionTraits,
 ): boolean => !handlesAbsence && !filters && !(countsEvents && min === undefined);
 
-/** Returns the pods that answered scrapes in the windows, but never with a number for the metric. */
+/** Returns the pods that responded to scrapes in the windows, but never with a numeric value for the metric. */
 function membersWithoutSample(
   members: Evaluation["inputs"][number]["members"],
   windows: readonly ScrapeWindow[],
@@ -193,7 +202,7 @@ function membersWithoutSample(
   });
 }
 
-/** Returns the first stretch without a time in `times` that is longer than one missed scrape and is not excused. */
+/** Returns the first gap in `times` that is longer than one missed scrape and that `isExcused` does not accept. */
 function firstGap(times: readonly number[], { fromMs, toMs }: Stretch, isExcused: (gap: Stretch) => boolean) {
   const edges = [fromMs, ...times.filter((atMs) => atMs > fromMs && atMs < toMs), toMs];
   return edges
@@ -202,7 +211,10 @@ function firstGap(times: readonly number[], { fromMs, toMs }: Stretch, isExcused
     .find((gap) => gap.toMs - gap.fromMs > longestScrapeGapMs && !isExcused(gap));
 }
 
-/** Complete inputs can still give no number: a quantile without observations is NaN, and a short range is empty. */
+/**
+ * Reports gaps in the result of the expression. They can occur even with complete inputs: a quantile without
+ * observations is NaN, and a short range is empty.
+ */
 function checkResults({ run, objective, evaluation, traits, windows, down }: Subject, found: Findings): void {
   if (isUnusedCounter(objective, evaluation)) return;
   const series = evaluation.series.map(({ labels, points }) => ({
@@ -218,19 +230,21 @@ function checkResults({ run, objective, evaluation, traits, windows, down }: Sub
         fix,
       );
   };
-  /** A downtime excuses a gap that it covers, except for two scrapes at each end: a rate needs as many. */
+  /**
+   * Accepts a gap that a downtime covers, with a margin of two scrapes at each end, because a rate needs two samples.
+   */
   const excusedBy = (pod: string | undefined) => (gap: Stretch) => {
     for (let atMs = gap.fromMs; atMs <= gap.toMs; atMs += evaluation.stepMs) {
       if (!wasDown(down, pod, { fromMs: atMs - 2 * evaluationMs, toMs: atMs + evaluationMs })) return false;
     }
     return true;
   };
-  // One member that is down can leave a result of all members undefined, but not the statistics of other pods.
+  // A member that is down can make an aggregate over all members undefined, but not the metrics of other pods.
   const others = evaluation.inputs.flatMap((input) => input.others.map(({ pod }) => pod));
   const sources = others.length === 0 ? [undefined] : others;
   const anyUsable = [...new Set(series.flatMap(({ usable }) => usable))].sort((left, right) => left - right);
   for (const { judged } of windows) {
-    // A series that the load creates has its second sample, and so a rate, two scrapes after the start.
+    // A series that the load creates has no rate until its second sample, two scrapes after the start.
     const window = { ...judged, fromMs: Math.max(judged.fromMs, run.startAtMs + (traits.hasRange ? evaluationMs : 0)) };
     const empty = firstGap(anyUsable, window, (gap) => sources.every((pod) => excusedBy(pod)(gap)));
     const isUndefined = (gap: Stretch | undefined, unusable: readonly number[]) =>
@@ -251,8 +265,8 @@ function checkResults({ run, objective, evaluation, traits, windows, down }: Sub
 }
 
 /**
- * A violation that first shows in the scrapes after a window began either in its last moments or after it. That prevents a
- * pass, unless the experiment changed something at the end of the window that explains the violation.
+ * Reports a violation that first appears in the scrapes just after a window, because it may have started inside the
+ * window. It prevents a pass, unless a change of load or a fault at the end of the window explains it.
  */
 function checkClosingScrapes({ run, objective, evaluation, traits, windows }: Subject, found: Findings): void {
   if (valuesJudged(objective, run).some((value) => violates(objective, value))) return;
@@ -271,7 +285,7 @@ function checkClosingScrapes({ run, objective, evaluation, traits, windows }: Su
   }
 }
 
-/** True if the stage of the load that starts at an instant does not keep the level at which the previous one ended. */
+/** Returns true if a load stage starts at `atMs` and does not keep the level at which the previous stage ended. */
 function loadChangesAt(atMs: number, { spec, startAtMs }: WholeRun): boolean {
   const levels = spec.arrival.levels ?? [];
   let endMs = startAtMs;

@@ -1,6 +1,9 @@
 const relieveDriver = "Lower the rate, add workers (workload.workers), or use nodes with more free CPU.";
 
-/** The question of each check about a run, and the remedies for its findings. docs/invalid.md says when each one applies. */
+/**
+ * The title of each validity check, and the suggested fixes for its findings. docs/invalid.md explains when each one
+ * applies.
+ */
 export const reasons = {
   results: {
     title: "Are all result files present and intact?",

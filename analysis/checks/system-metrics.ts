@@ -7,8 +7,8 @@ import type { Check } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 /**
- * Reads what the connector measured of its own accord, and warns where the system's definition expects more, or does not
- * have the metric.
+ * Checks the system-specific metrics that the connector reported. Warns if a metric is below the minimum that the
+ * system definition expects, or is not declared there.
  */
 export const ownMetricsCheck: Check<WholeRun> = (run, found) => {
   const system = systemOf(run.experiment.network);

@@ -1,53 +1,77 @@
 /**
- * The bounds of all checks. A check *fails* a run only on a measured consequence: load that was not offered,
- * latency the driver made itself, evidence that is missing. Signs that often go with trouble, such as CPU throttling,
- * *warn*: a shared two-core machine that runs cluster and driver shows them in perfectly good runs.
+ * The thresholds of all validity checks. A check *fails* a run only for a measured consequence, such as load that was
+ * not offered, latency that the driver caused, or missing evidence. Symptoms such as CPU throttling only *warn*,
+ * because they also occur in good runs on a shared two-core machine that hosts both the cluster and the driver.
  */
 export const thresholds = {
-  /** Share of the planned load that must be offered, and of the offered load sent: 1 % is below what a rate shows. */
+  /**
+   * The minimum ratio of offered to planned load, and of sent to offered load. A 1 % shortfall is not noticeable in a
+   * rate.
+   */
   minOfferedShare: 0.99,
-  /** Poisson arrival: the count itself varies by its square root; five of these is one false alarm in a million. */
+  /**
+   * The allowed deviation of the operation count with Poisson arrivals, in standard deviations. Five gives one false
+   * alarm in a million.
+   */
   poissonSigmas: 5,
-  /** Delay in sending up to this is not looked at; Node paces in steps of 1 ms, a busy machine in slices of several. */
+  /**
+   * Send delays up to this value are ignored. Node.js timers have a resolution of 1 ms, and a busy machine adds several
+   * more.
+   */
   latenessMs: 10,
-  /** The driver's own delay may be this share of a percentile; beyond it the number is more its than the network's. */
+  /**
+   * The maximum fraction of a latency percentile that the driver may cause. Above it, the value reflects the driver
+   * more than the network.
+   */
   maxOwnShare: 0.5,
-  /** Event loop delay at p99: answers wait this long to be noticed. */
+  /** The maximum p99 event loop delay, which is the time that a response waits before the driver processes it. */
   eventLoopDelayMs: 20,
-  /** Share of the measure phase the driver stood throttled by its CPU limit. */
+  /** The maximum fraction of the measure phase in which the driver may be throttled by its CPU limit. */
   maxThrottledShare: 0.05,
   /**
-   * A second in which CPU was short: the driver's event loop was busy, the driver waited for a CPU or was held up by its
-   * limit, the node's CPUs were in use, or its hypervisor kept this share of what was wanted.
+   * A second counts as a CPU shortage if it exceeds one of these five ratios: the driver's event loop utilization, CPU
+   * wait time and throttled time, and the node's CPU utilization and steal time.
    */
   maxLoopBusy: 0.9,
   maxCpuWait: 0.25,
   maxThrottled: 0.25,
   maxNodeBusy: 0.97,
   maxNodeStolen: 0.15,
-  /** An objective is missed because of the machine when this share of what counts against it came in such seconds. */
+  /**
+   * A missed objective is attributed to the machine if at least this fraction of its failed or slow operations ran
+   * during a CPU shortage.
+   */
   minStarvedShare: 0.5,
-  /** Share of its CPU limit a driver may use, and of the operations it may have in flight, before it is near its end. */
+  /** The fractions of its CPU limit and of its in-flight limit that a driver may use without a warning. */
   maxCpuShare: 0.9,
   maxInFlightShare: 0.8,
-  /** The clock offset is known to half the round trip; 5 ms is noticed, 100 ms moves fault marks visibly. */
+  /**
+   * The round-trip times of the clock synchronization that cause a warning and a failure. The offset is accurate to
+   * half the round trip, and 100 ms visibly shifts the fault markers.
+   */
   clockRoundTripWarnMs: 5,
   clockRoundTripMs: 100,
-  /** A clock that moved by more than this during the run, or by this share of a failover bound, moved what is judged. */
+  /**
+   * The maximum clock drift during a run, as an absolute value and as a fraction of a failover bound. More drift
+   * distorts the results.
+   */
   clockMovedMs: 50,
   clockShareOfBound: 0.1,
-  /** Rounding between the clocks and documents of one worker. */
+  /** The tolerance for rounding errors between the timestamps and result files of one worker. */
   clockSlackMs: 1,
-  /** A worker's phases may differ from the plan by this much. */
+  /** The maximum difference between a worker's phase boundaries and the plan. */
   phaseSlackMs: 250,
-  /** Answers may come this long after the last time-out; a later one is a clock that jumped. */
+  /** The maximum time between the last timeout and a response. A later response indicates a clock jump. */
   lateAnswerSlackMs: 10_000,
-  /** A fault may act this long after its time. */
+  /** The maximum delay of a fault after its planned time. */
   faultDelayMs: 1_000,
-  /** A paused member may answer again this long after it was to. */
+  /** The maximum time by which a pause may exceed its planned duration. */
   pauseOverrunMs: 1_000,
-  /** A member may be kept down this much longer than requested, because its pod has to be replaced first. */
+  /** The maximum time by which a downtime may exceed its planned duration. It allows for replacing the pod. */
   downtimeOverrunMs: 5_000,
-  /** Recomputing p99 from events must give the histogram's within its resolution. */
+  /**
+   * The relative resolution of the histograms. The p99 computed from the events must match the histogram's p99 within
+   * this tolerance.
+   */
   histogramResolution: 1 / 1024,
 } as const;

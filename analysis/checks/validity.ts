@@ -26,14 +26,14 @@ import { workersCheck } from "./workers.ts";
 
 type Checks<Run extends Protocol> = readonly (readonly [name: keyof typeof reasons, check: Check<Run>])[];
 
-/** Asked whenever spec and conductor's record could be read. */
+/** The checks that run whenever the run spec and the conductor's record are readable. */
 export const protocolChecks: Checks<RunInCluster> = [
   ["workers", workersCheck],
   ["members", membersCheck],
   ["faults", faultsCheck],
   ["links", linksCheck],
 ];
-/** Asked only when every file is whole. */
+/** The checks that run only if all result files are intact. */
 export const dataChecks: Checks<WholeRun> = [
   ["driver-saturated", saturationCheck],
   ["driver-busy", busyCheck],
@@ -51,7 +51,7 @@ export const dataChecks: Checks<WholeRun> = [
   ["noise-floor", noiseCheck],
 ];
 
-/** Asks every question that can be asked of this run. `complete` is null when results are damaged. */
+/** Runs all validity checks that apply to a run. `complete` is null if the results are damaged. */
 export function judgeValidity(
   data: RunData,
   complete: WholeRun | null,
@@ -60,7 +60,7 @@ export function judgeValidity(
   const whole = complete && failsWithoutDoubt(complete, objectives) ? withPropertyWarnings(complete) : complete;
   const { spec, conductor, experiment, environment } = data;
   const protocol = spec === null || conductor === null ? null : { spec, conductor, experiment, environment };
-  // The faults and links of a run that ended in the warm-up were never tried, so their absence is not a finding.
+  // A run that ended in the warm-up never reached its faults or link changes, so their absence is not a finding.
   const isAsked = (name: string): boolean => conductor?.endedInWarmUp === undefined || name === "members";
   const judged = [
     completeness(data),
@@ -73,13 +73,13 @@ export function judgeValidity(
   const against = judged.flatMap((one) => one.reasons);
   const warnings = [...data.warnings, ...judged.flatMap((one) => one.warnings)];
   const checks = judged.map((one) => one.result);
-  // A violation fails the run whatever else is wrong with it, unless its files contradict each other.
+  // A violation fails the run even if it would otherwise be invalid, unless its result files contradict each other.
   return whole !== null && hasViolation(whole.checked) && !against.some(({ check }) => check === "events-disagree")
     ? { reasons: [], warnings: [...against, ...warnings], checks }
     : { reasons: against, warnings, checks };
 }
 
-/** True if the run missed an objective that does not depend on a checker with doubts. */
+/** Returns true if the run missed an objective that does not depend on a checker with evidence gaps. */
 function failsWithoutDoubt({ checked, experiment }: WholeRun, objectives: readonly ObjectiveResult[]): boolean {
   const system = systemOf(experiment.network);
   const doubting = checked.flatMap(({ checker, judgement }) => (judgement.unknown?.length ? checker.name : []));
@@ -89,8 +89,9 @@ function failsWithoutDoubt({ checked, experiment }: WholeRun, objectives: readon
 }
 
 /**
- * Turns doubts about single properties into warnings. An unknown property prevents a pass, but it must not hide a failure: a network
- * that has crashed cannot be read back either. A busy machine may have caused the failure too, so such a doubt remains.
+ * Downgrades evidence gaps for individual properties to warnings. An unknown property prevents a pass, but must not
+ * hide a failure: for example, writes cannot be read back from a crashed network. Gaps caused by a busy machine are
+ * kept, because the machine may also have caused the failure.
  */
 function withPropertyWarnings(run: WholeRun): WholeRun {
   const isWarning = ({ property, machine }: Doubt): boolean => property !== undefined && !machine;
@@ -106,7 +107,10 @@ function withPropertyWarnings(run: WholeRun): WholeRun {
   return { ...run, checked };
 }
 
-/** Turns the doubts of each checker into a validity check. Built-in checkers with nothing to check are listed as skipped. */
+/**
+ * Converts the evidence gaps of each checker into a validity check. Built-in checkers with nothing to check are listed
+ * as skipped.
+ */
 function checkerChecks(whole: WholeRun | null): Judged[] {
   const checked = whole?.checked ?? [];
   const names = new Set([...builtInCheckers, ...checked.map(({ checker }) => checker)].map(({ name }) => name));
@@ -123,7 +127,7 @@ function checkerChecks(whole: WholeRun | null): Judged[] {
   });
 }
 
-/** Extends a shared check with the doubts that checkers file under its name. */
+/** Extends a shared check with the evidence gaps that checkers report under its name. */
 const withDoubts =
   (name: string, check: Check<WholeRun>): Check<WholeRun> =>
   (run, found) => {

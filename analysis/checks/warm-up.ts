@@ -10,7 +10,7 @@ import { reasons } from "./reasons.ts";
 
 const fixes = reasons["warm-up"];
 
-/** The warm-up did something, and the network had settled when measuring began. */
+/** Checks that the warm-up served operations, and that latency had stabilized when the measure phase started. */
 export const warmupCheck: Check<WholeRun> = (run, found) => {
   const warm = answeredInWarmup(run);
   if (warm === 0) {
@@ -34,7 +34,10 @@ function answeredInWarmup({ workers }: WholeRun): number {
   return answered;
 }
 
-/** An unsettled beginning makes the run invalid where it decides an objective, and is remarked on where it does not. */
+/**
+ * Reports unstable latency at the start of the measure phase: as a failure if it changes the result of an objective,
+ * and otherwise as a warning.
+ */
 function tellUnsettled(run: WholeRun, { settledMs, lookedMs, beforeMs, afterMs }: Steadiness, found: Findings): void {
   const text = `the first ${formatMs(settledMs)} of the measure phase differed from the rest: latency was ${formatMs(beforeMs)} at the median, afterwards ${formatMs(afterMs)}`;
   const seconds = Math.ceil((run.spec.phases.warmupMs + settledMs) / 1000);
@@ -47,7 +50,7 @@ function tellUnsettled(run: WholeRun, { settledMs, lookedMs, beforeMs, afterMs }
   }
 }
 
-/** Latency objectives that come out otherwise without the beginning. */
+/** Returns the latency objectives whose result changes if the first `settledMs` of the measure phase are excluded. */
 function decidedByBeginning(run: WholeRun, settledMs: number): { metric: string; met: boolean }[] {
   const settledAtMs = run.measureFromMs + settledMs;
   return run.objectives.flatMap(({ metric, min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY }) => {

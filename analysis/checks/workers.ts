@@ -5,7 +5,7 @@ import { reasons } from "./reasons.ts";
 
 const fixes = reasons.workers;
 
-/** Every worker joined in time, was there to the end, and delivered. */
+/** Checks that every worker joined before the start and delivered its results. */
 export const workersCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   const { startAtMs, workers } = conductor;
   if (startAtMs === null) {

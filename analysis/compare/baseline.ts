@@ -10,23 +10,23 @@ import { writeAtomically } from "../write-atomically.ts";
 import { todaysConditions } from "./conditions.ts";
 import type { ReadRun } from "./runs.ts";
 
-/** Names are not run ids, which start with a digit, and make file names everywhere. */
+/** Baseline names start with a letter, unlike run IDs, and are valid file names on every platform. */
 const namePattern = /^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/;
 
 export const isBaselineName = (name: string): boolean => namePattern.test(name);
 
-/** All runs of a baseline put together, for a report to draw behind a run. */
+/** The merged runs of a baseline, which a report draws in the background of its charts. */
 export interface Overlay {
   /** Percentile curves by operation. */
   readonly curves: ReadonlyMap<string, readonly CurvePoint[]>;
-  /** Rates of a mean run, latency of all merged. */
+  /** The rates averaged over the runs, and the latency merged from all runs. */
   readonly timeline: readonly TimePoint[];
 }
 
 /**
- * A baseline of valid runs that are alike: their records, and their latencies merged.
+ * Creates a baseline from valid, comparable runs. It contains their records and their merged latencies.
  *
- * @throws InputError when the name is none
+ * @throws InputError if the name is invalid
  */
 export function makeBaseline(name: string, runs: readonly ReadRun[], now: Date): Baseline {
   requireName(name);
@@ -41,7 +41,7 @@ export function makeBaseline(name: string, runs: readonly ReadRun[], now: Date):
   };
 }
 
-/** The overlay of a stored baseline. */
+/** Returns the chart overlay of a stored baseline. */
 export function overlayOfBaseline(baseline: Baseline): Overlay {
   const curves = Object.entries(baseline.latency).map(
     ([operation, encoded]) => [operation, percentileCurve(decodeHistogram(encoded))] as const,
@@ -71,7 +71,7 @@ function meanTimeline(runs: readonly ReadRun[]): TimePoint[] {
 
 const fileOf = (folder: string, name: string): string => join(folder, `${name}.json`);
 
-/** Writes `<folder>/<name>.json`, replacing an earlier one in one step. */
+/** Writes `<folder>/<name>.json`, atomically replacing an existing file. */
 export async function writeBaseline(folder: string, baseline: Baseline): Promise<string> {
   await mkdir(folder, { recursive: true });
   const file = fileOf(folder, baseline.name);
@@ -80,9 +80,9 @@ export async function writeBaseline(folder: string, baseline: Baseline): Promise
 }
 
 /**
- * A stored baseline, or undefined when there is none of that name.
+ * Reads a stored baseline. Returns undefined if there is none with that name.
  *
- * @throws InputError when the file is damaged or of another version
+ * @throws InputError if the file is damaged or has another format version
  */
 export async function readBaseline(folder: string, name: string): Promise<Baseline | undefined> {
   requireName(name);
@@ -90,7 +90,7 @@ export async function readBaseline(folder: string, name: string): Promise<Baseli
   return existsSync(file) ? parseBaseline(await readFile(file, "utf8"), file, name) : undefined;
 }
 
-/** @throws InputError that names `file` when the text is damaged or of another version */
+/** @throws InputError naming `file` if the text is damaged or has another format version */
 export function parseBaseline(text: string, file: string, name: string): Baseline {
   try {
     const baseline = baselineSchema.parse(JSON.parse(text));
@@ -102,7 +102,7 @@ export function parseBaseline(text: string, file: string, name: string): Baselin
   }
 }
 
-/** Names of the stored baselines, sorted. */
+/** Returns the sorted names of the stored baselines. */
 export async function baselineNames(folder: string): Promise<string[]> {
   const files = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return [];

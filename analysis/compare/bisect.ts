@@ -2,46 +2,48 @@ import type { Comparison, RunRecord } from "../../schema/results/comparison.ts";
 import { type CompareOptions, compareRuns } from "./compare.ts";
 import { defaultJudgeOptions } from "./significance.ts";
 
-/** Makes so many valid runs of a version and answers their records. */
+/** Executes the given number of valid runs of a version and returns their records. */
 export type RunVersion = (version: string, runs: number) => Promise<readonly RunRecord[]>;
 
 /** Settings of a bisection. */
 export interface BisectOptions extends CompareOptions {
-  /** Runs a version at first, and at most. */
+  /** The initial number of runs per version. It can grow to `maxRuns`. */
   readonly runs: number;
   readonly mostRuns: number;
-  /** Told of each comparison. */
+  /** Called after each comparison. */
   readonly onStep?: (step: BisectStep) => void;
 }
 
-/** One version, compared with the good one. */
+/** The comparison of one version with the known good version. */
 export interface BisectStep {
   readonly version: string;
   readonly outcome: Comparison["outcome"];
-  /** Runs of this version the outcome rests on. */
+  /** The number of runs of this version that the outcome is based on. */
   readonly runs: number;
   readonly comparison: Comparison;
 }
 
 export interface BisectResult {
   /**
-   * `found`: the first bad version is known. `narrowed`: it is among several that could not be told apart from good or
-   * bad. `none`: the bad version is no worse than the good one. `inconclusive`: nor could that be said.
+   * `found`: the first bad version is known. `narrowed`: it is one of several versions that could not be classified.
+   * `none`: the bad version is no worse than the good one. `inconclusive`: the comparison of the bad version with the
+   * good one was inconclusive.
    */
   readonly outcome: "found" | "narrowed" | "none" | "inconclusive";
-  /** Versions the first bad one is among, in order; one when found, none when there is none. */
+  /** The candidates for the first bad version, in order. It has one entry for `found` and is empty for `none`. */
   readonly among: readonly string[];
   readonly steps: readonly BisectStep[];
 }
 
-/** A version is looked at so often at most: at once, and twice again with more runs. */
+/** The maximum number of comparisons per version: the initial one, and two more with additional runs. */
 const looks = 3;
 
 /**
- * Finds the first version that is worse than the first of the list, by halving. The last one is judged first: where it
- * is no worse there is nothing to find. A version that stays unclear is passed over for the one nearest to it.
+ * Uses binary search to find the first version that is worse than the first in the list. The last version is compared
+ * first, because there is nothing to find if it is no worse. An inconclusive version is skipped in favor of its nearest
+ * neighbor.
  *
- * @param versions in order, the good one first and the bad one last; at least two
+ * @param versions At least two versions in order, the good one first and the bad one last
  */
 export async function bisect(
   versions: readonly string[],
@@ -81,7 +83,7 @@ export async function bisect(
   return { outcome: among.length === 1 ? "found" : "narrowed", among, steps };
 }
 
-/** The version nearest to the middle between good and bad that is not known to stay unclear. */
+/** Returns the index closest to the midpoint of `good` and `bad`, skipping inconclusive versions. */
 function nextVersion(good: number, bad: number, unclear: ReadonlySet<number>): number | undefined {
   const middle = (good + bad) / 2;
   return Array.from({ length: bad - good - 1 }, (_, index) => good + 1 + index)
@@ -90,8 +92,9 @@ function nextVersion(good: number, bad: number, unclear: ReadonlySet<number>): n
 }
 
 /**
- * Judges versions against the good one, with more runs of both while it is unclear. Since looking again gives chance
- * another try, each look gets its share of alpha (Bonferroni).
+ * Returns a function that compares a version with the good one, adding runs of both while the result is inconclusive.
+ * Repeated testing increases the false positive rate, so alpha is divided among the comparisons (Bonferroni
+ * correction).
  */
 function versionJudge(
   good: string,

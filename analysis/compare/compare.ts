@@ -12,34 +12,34 @@ import { plural } from "../report/format.ts";
 import { type Measure, matches, measuresOf, type Threshold, whyOnlyShown } from "./metrics.ts";
 import { defaultJudgeOptions, type JudgeOptions, judge, type Sample } from "./significance.ts";
 
-/** The runs of one side. */
+/** The runs on one side of a comparison: the baseline or the candidate. */
 export interface Side {
-  /** Name of the stored baseline they come from. */
+  /** The name of the stored baseline that the runs come from. */
   readonly name?: string | undefined;
   readonly runs: readonly RunRecord[];
 }
 
-/** Settings a user may choose. */
+/** The user-configurable options of a comparison. */
 export interface CompareOptions extends Partial<JudgeOptions> {
   readonly thresholds?: readonly Threshold[];
-  /** Judge only these; `*` stands for any part of a name. */
+  /** Restricts the evaluation to these metrics. `*` matches any part of a name. */
   readonly metrics?: readonly string[];
-  /** Conditions that may differ, by path or a pattern of it. */
+  /** The paths, or path patterns, of the conditions that may differ between runs. */
   readonly allow?: readonly string[];
-  /** Tells the conditions of a run, where only runs under the same ones are to be compared. */
+  /** Returns the group of a run. Runs are compared only within the same group. */
   readonly groupOf?: (run: RunRecord) => string;
-  /** Invalid runs that were left out, for the record. */
+  /** The invalid runs that were excluded, which are listed in the result. */
   readonly leftOut?: Comparison["left_out"];
 }
 
 /**
- * Compares the runs of two sides. The sample is one value a run: operations of one run share its luck, so they say how
- * that run went, not how the next one will.
+ * Compares baseline runs with candidate runs. Each run contributes one sample per metric, because the operations within
+ * a run are correlated and do not show the variation between runs.
  *
- * Runs in which most of an operation failed, though no objective asks for that, are no baseline, and as candidates they
- * are a regression whatever the other metrics say.
+ * A run in which most requests of an operation failed, without an objective that allows it, cannot be a baseline. As a
+ * candidate, it is a regression regardless of the other metrics.
  *
- * @throws InputError when runs differ in what makes them comparable, or nothing is asked of them that they measured
+ * @throws InputError if the runs are not comparable, or have no value for a requested metric
  */
 export function compareRuns(baseline: Side, candidate: Side, options: CompareOptions = {}): Comparison {
   const runs = [...baseline.runs, ...candidate.runs];
@@ -78,7 +78,7 @@ export function compareRuns(baseline: Side, candidate: Side, options: CompareOpt
   });
 }
 
-/** Name of the check that fails when most of an operation failed. */
+/** The name of the check that fails if most requests of an operation failed. */
 export const failingCheck = "operations-failed";
 
 /** Name of the check that fails when a run has a violation that no metric counts. */
@@ -102,7 +102,7 @@ function failingReasons({ run, failing = [], violated = [] }: RunRecord): Reason
   return reasons;
 }
 
-/** The result when runs are invalid: it names them, and nothing else. */
+/** Returns a comparison with the outcome `invalid`, which lists the runs but no metrics. */
 export const invalidComparison = (
   baseline: Side,
   candidate: Side,
@@ -120,7 +120,7 @@ export const invalidComparison = (
   warnings: [],
 });
 
-/** A regression in any judged metric is one; a pass takes every judged metric. */
+/** Returns `regression` if any evaluated metric is worse, and `pass` only if no evaluated metric is unclear. */
 function outcomeOf(metrics: readonly MetricComparison[]): ComparisonOutcome {
   const judged = metrics.filter(({ finding }) => finding !== "shown");
   if (judged.some(({ finding }) => finding === "worse")) {
@@ -129,18 +129,21 @@ function outcomeOf(metrics: readonly MetricComparison[]): ComparisonOutcome {
   return judged.some(({ finding }) => finding === "unclear") ? "inconclusive" : "pass";
 }
 
-/** Runs that settle every unclear metric; null when one of them cannot be settled that way. */
+/**
+ * Returns the number of additional runs needed to decide all unclear metrics, or null if one of them would need too
+ * many.
+ */
 function mostOf(metrics: readonly MetricComparison[]): number | null {
   const unclear = metrics.filter(({ finding }) => finding === "unclear").map(({ more_runs }) => more_runs);
   return unclear.includes(null) ? null : Math.max(...unclear.map((runs) => runs ?? 0));
 }
 
 /**
- * Runs can be put side by side when each is there once, and all are alike in everything that makes the load, the
- * network and the place.
+ * Verifies that runs are comparable: no run is listed twice, and all have the same workload, network and cluster
+ * settings.
  *
- * @param allow paths of conditions that may differ, or patterns of them
- * @throws InputError naming what differs, and in which runs
+ * @param allow The paths, or path patterns, of the conditions that may differ
+ * @throws InputError naming the settings that differ, and in which runs
  */
 export function requireComparable(runs: readonly RunRecord[], allow: readonly string[] = []): void {
   const all = runs.map(({ experiment, run }) => `${experiment}/${run}`);
@@ -234,7 +237,7 @@ function imagesOf(runs: readonly RunRecord[]): Record<string, string[]> {
   );
 }
 
-/** Conditions that not all runs share, each with the runs by value. */
+/** Returns the settings that differ between the runs, each with the run IDs grouped by value. */
 function differences(runs: readonly RunRecord[], group: "conditions" | "surroundings") {
   const paths = [...new Set(runs.flatMap((run) => Object.keys(run[group])))];
   return paths.flatMap((path) => {
@@ -247,7 +250,7 @@ function differences(runs: readonly RunRecord[], group: "conditions" | "surround
   });
 }
 
-/** Differences between a run and an earlier one beside their results: settings, place, versions and images. */
+/** Describes how a run differs from an earlier one in its settings, cluster, versions and images. */
 export const differencesSince = (earlier: RunRecord, now: RunRecord): string[] =>
   (["conditions", "surroundings", "images"] as const).flatMap((group) =>
     [...new Set([earlier, now].flatMap((run) => Object.keys(run[group])))]
@@ -279,7 +282,10 @@ const mixedImages = ({ runs }: Side, which: string): Reason[] =>
       return reason("images-differ", text, "Put only runs of one version on a side.");
     });
 
-/** When one side ran wholly before the other, time is a difference between them too. */
+/**
+ * Warns if all runs of one side preceded all runs of the other, because a change of the machine over time could then
+ * explain a difference.
+ */
 function orderWarning(baseline: Side, candidate: Side): Reason[] {
   const [before, after] = [baseline, candidate].map(({ runs }) =>
     runs.flatMap(({ started }) => (started === null ? [] : Date.parse(started))),

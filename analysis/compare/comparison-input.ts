@@ -7,29 +7,29 @@ import { baselineNames, isBaselineName, readBaseline } from "./baseline.ts";
 import { type CompareOptions, compareRuns, invalidComparison, type Side } from "./compare.ts";
 import { type ReadRun, readRunRecord } from "./runs.ts";
 
-/** Folders of runs and baselines. */
+/** The folders in which runs and baselines are looked up. */
 export interface Places {
-  /** Folder of results. */
+  /** The folder that contains the run results. */
   readonly results: string;
-  /** Folder of stored baselines. */
+  /** The folder that contains the stored baselines. */
   readonly baselines: string;
 }
 
-/** One side of a comparison, read. */
+/** One side of a comparison, loaded from disk. */
 export interface ReadSide extends Side {
-  /** Run folders, in the order named; none for the runs of a stored baseline. */
+  /** The run folders, in argument order. Runs from a stored baseline have none. */
   readonly folders: readonly string[];
   readonly invalid: Omit<Comparison["left_out"][number], "side">[];
 }
 
-/** The runs or baselines that arguments name, commas between several in one. */
+/** Splits comma-separated arguments into the names of runs or baselines. */
 const namesOf = (arguments_: readonly string[]): string[] =>
   arguments_.flatMap((argument) => argument.split(",")).filter((name) => name !== "");
 
 /**
- * Reads what the arguments name: run folders, `experiment/run`, run ids, or stored baselines.
+ * Loads the runs that the arguments name. Each name is a run folder, `experiment/run`, a run ID or a stored baseline.
  *
- * @throws InputError naming each argument that is nothing of these
+ * @throws InputError if a name matches none of these
  */
 export async function readSide(arguments_: readonly string[], places: Places): Promise<ReadSide> {
   const names = namesOf(arguments_);
@@ -64,11 +64,11 @@ export async function readSide(arguments_: readonly string[], places: Places): P
 
 /** Settings of {@link compareNamed}. */
 export interface CompareNamedOptions extends CompareOptions {
-  /** Compare without the invalid runs; otherwise one of them makes the comparison invalid. */
+  /** Excludes invalid runs from the comparison. Otherwise, any invalid run makes the comparison invalid. */
   readonly leaveOutInvalid?: boolean;
 }
 
-/** A comparison, and the candidate as it was read. */
+/** A comparison, together with the loaded candidate runs. */
 export interface NamedComparison {
   readonly comparison: Comparison;
   /** Undefined when invalid runs left nothing to compare. */
@@ -76,9 +76,9 @@ export interface NamedComparison {
 }
 
 /**
- * Compares the runs or baselines that names stand for.
+ * Loads the named runs or baselines and compares them.
  *
- * @throws InputError as {@link readSide} and {@link compareRuns} do
+ * @throws InputError in the same cases as {@link readSide} and {@link compareRuns}
  */
 export async function compareNamed(
   baselineNames: readonly string[],
@@ -89,7 +89,7 @@ export async function compareNamed(
   return compareSides(await readSide(baselineNames, places), await readSide(candidateNames, places), options);
 }
 
-/** The same of runs that are read already. */
+/** Compares two sides that are already loaded. */
 export function compareSides(
   baseline: ReadSide,
   candidate: ReadSide,
@@ -106,9 +106,9 @@ export function compareSides(
 }
 
 /**
- * Reads runs for a baseline, from folders only.
+ * Reads the runs for a new baseline. Only run folders are accepted, not stored baselines.
  *
- * @throws InputError when one is not there, or is invalid
+ * @throws InputError if a run does not exist
  */
 export async function readRuns(arguments_: readonly string[], places: Places): Promise<ReadRun[]> {
   const runs: ReadRun[] = [];
@@ -122,7 +122,10 @@ export async function readRuns(arguments_: readonly string[], places: Places): P
   return runs;
 }
 
-/** The folder of a run named by path, by `experiment/run`, or by its id alone where one experiment has it. */
+/**
+ * Returns the folder of a run that is named by path, by `experiment/run`, or by an ID that is unique among all
+ * experiments.
+ */
 async function findFolder(name: string, results: string): Promise<string | undefined> {
   const asExperiment = (await experimentNames(results)).map((experiment) => join(results, experiment, name));
   const candidates = [resolve(name), join(results, name), ...asExperiment];

@@ -4,23 +4,29 @@ import { type Experiment, experimentSchemas } from "../../schema/experiment.ts";
 import { withoutImages } from "../../schema/images/image-references.ts";
 import { systemNames } from "../../schema/systems/index.ts";
 
-/** Settings by path, as JSON text. */
+/** Maps the path of each setting to its value as JSON text. */
 type Conditions = Readonly<Record<string, string>>;
 
-/** The experiment by path, without what may differ: names, seed, what is wanted of it, and the images under test. */
+/**
+ * Flattens an experiment into the settings that comparable runs must share. The name, seed, objectives, TTL and images
+ * under test are omitted.
+ */
 export function experimentConditions(experiment: Experiment): Conditions {
   const { schema: _version, name: _name, seed: _seed, objectives: _wanted, ttl: _ttl, ...rest } = experiment;
   return flatten({ ...rest, network: withoutImages(rest.network), actions: withoutImages(rest.actions) });
 }
 
-/** Conditions that an earlier version stored, as today's has them: settings that came since have their defaults. */
+/**
+ * Upgrades conditions that an earlier version of Orrery stored, by adding the defaults of settings that were introduced
+ * later.
+ */
 export function todaysConditions(stored: Conditions): Conditions {
   const system = systemNames().find((name) => JSON.stringify(name) === stored["network.system"]);
   if (system === undefined) return stored;
   return experimentConditions(withDefaults(experimentSchemas[system], unflatten(stored)) as Experiment);
 }
 
-/** The values in an object by path, as JSON text; arrays are one value. */
+/** Flattens an object into a map from dotted paths to JSON text. An array counts as a single value. */
 export function flatten(value: unknown, path = ""): Record<string, string> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return { [path]: JSON.stringify(value) };
@@ -40,8 +46,8 @@ function unflatten(values: Conditions): unknown {
 }
 
 /**
- * Fills in the fields that a resolved value lacks because they came into its schema later: each gets its default. Fields
- * without one stay absent, and fields that the schema does not know stay as they are.
+ * Adds the defaults of fields that were added to the schema after a value was resolved. Fields without a default stay
+ * absent, and fields that the schema does not know are kept.
  */
 function withDefaults(schema: z.core.$ZodType, value: unknown): unknown {
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault) {
@@ -52,10 +58,11 @@ function withDefaults(schema: z.core.$ZodType, value: unknown): unknown {
     return option === undefined ? value : withDefaults(option, value);
   }
   if (schema instanceof z.ZodPipe && schema.in instanceof z.ZodUnion) {
-    return withDefaults(schema.in, value); // what comes after the choice keeps the form
+    return withDefaults(schema.in, value); // The step after the union does not change the shape of the value.
   }
   if (schema instanceof z.ZodPipe && isOf(schema.in, value)) {
-    return schema.safeParse(value).data ?? value; // a form that is read and never written
+    // This is an input-only form, which parsing converts to the current one.
+    return schema.safeParse(value).data ?? value;
   }
   if (schema instanceof z.ZodArray && Array.isArray(value)) {
     return value.map((element) => withDefaults(schema.element, element));
@@ -66,13 +73,13 @@ function withDefaults(schema: z.core.$ZodType, value: unknown): unknown {
     value[key] === undefined ? z.safeParse(field, undefined).data : withDefaults(field, value[key]),
   ]);
   const unknown = Object.entries(value).filter(([key]) => !(key in schema.shape));
-  return Object.fromEntries([...fields, ...unknown]); // in the schema's order, as parsing has it
+  return Object.fromEntries([...fields, ...unknown]); // The keys are in schema order, as they are after parsing.
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** True for objects that have no other fields than the schema, and the same constants. */
+/** Returns true if a value is an object that has no fields outside the schema and matches its literal fields. */
 function isOf(schema: z.core.$ZodType, value: unknown): boolean {
   if (schema instanceof z.ZodPipe) return isOf(schema.in, value);
   if (!(schema instanceof z.ZodObject) || !isObject(value)) return false;

@@ -12,22 +12,26 @@ export interface Measure {
   readonly metric: string;
   readonly kind: MetricKind;
   readonly better: "lower" | "higher";
-  /** Changes are shares of the baseline, or in the metric's own unit. */
+  /** Whether changes are fractions of the baseline, or differences in the metric's unit. */
   readonly scale: "relative" | "absolute";
-  /** A worsening by this much or more matters. */
+  /** The smallest deterioration that counts as a regression. */
   readonly threshold: number;
-  /** Smaller values cannot be told from this one. */
+  /** The lower limit of the scale. Smaller values are treated as equal to it. */
   readonly floor: number;
-  /** The value of every run in which nothing went wrong that must never go wrong; chance has no part in that. */
+  /**
+   * The value of a correctness metric when there are no violations, such as 0 lost writes. Any deviation from it is
+   * significant.
+   */
   readonly flawless?: number;
 }
 
-/** Changes are shares of the baseline, and 5 % matter. */
+/** A relative scale with a threshold of 5 %. */
 const relative = { scale: "relative", threshold: 0.05, floor: 0.001 } as const;
 
 /**
- * Smallest change that matters, by kind: 5 % of a latency or rate; a thousandth of all operations, since
- * from 0.1 % to 1 % of failures is a tenfold worsening; and any count, which is of things lost.
+ * The default rules by metric kind. The threshold is 5 % for a latency or rate, and 0.1 percentage points for a ratio,
+ * because going from 0.1 % to 1 % of failures is ten times worse. For a count, which is typically of lost data, any
+ * increase matters.
  */
 const defaults: Readonly<Record<MetricKind, Omit<Measure, "metric" | "kind">>> = {
   duration: { better: "lower", ...relative },
@@ -37,21 +41,27 @@ const defaults: Readonly<Record<MetricKind, Omit<Measure, "metric" | "kind">>> =
   value: { better: "lower", ...relative },
 };
 
-/** Exceptions. The achieved ratio is a rate, by the load: a backlog of the warm-up moves it by tenths of a percent either way. */
+/**
+ * Overrides by metric. `achieved_ratio` is compared like a rate, because a backlog from the warm-up shifts it by tenths
+ * of a percent in either direction.
+ */
 const exceptions: Readonly<Record<string, Partial<Measure>>> = {
   achieved_ratio: relative,
   "writes.balance": relative,
 };
 
-/** A threshold of the user for the metrics its pattern names: shares of the baseline, of all operations, or a count. */
+/**
+ * A user-defined threshold for the metrics that match a pattern: a fraction of the baseline, a fraction of all
+ * operations, or a count.
+ */
 export interface Threshold {
-  /** A metric name; `*` stands for any part of it. */
+  /** A metric name, in which `*` matches any part. */
   readonly pattern: string;
   readonly value: number;
   readonly unit: "%" | "pp" | "";
 }
 
-/** Metrics of any system. Runs that are compared are of one, so that no name stands for two things. */
+/** The metrics of all systems. Compared runs always use the same system, so names are not ambiguous. */
 const systemMetrics = {
   metrics: Object.assign({}, ...Object.values(systems).map(({ metrics }) => metrics)),
   times: Object.assign({}, ...Object.values(systems).map(({ times }) => times)),
@@ -62,14 +72,14 @@ const parsed = (metric: string, runs: readonly RunRecord[]): Metric | undefined 
   return parseMetric(metric, { ...systemMetrics, operations, writes: operations }, allCheckers());
 };
 
-/** Unit in which a change of a metric is written. */
+/** Returns the unit in which a change of a metric is written. */
 const unitOf = ({ kind, scale }: Pick<Measure, "kind" | "scale">): Threshold["unit"] =>
   scale === "relative" ? "%" : kind === "ratio" ? "pp" : "";
 
 /**
- * Reads `get.latency.p99=10%`, `success_ratio=0.5pp` or `lost_writes=2`.
+ * Parses a threshold such as `get.latency.p99=10%`, `success_ratio=0.5pp` or `lost_writes=2`.
  *
- * @throws InputError when it is written otherwise
+ * @throws InputError if the text has any other form
  */
 export function parseThreshold(text: string): Threshold {
   const [, pattern, number, unit] = /^([^=]+)=(\d+(?:\.\d+)?)(%|pp|)$/.exec(text) ?? [];
@@ -87,9 +97,9 @@ export const matches = (pattern: string, metric: string): boolean =>
 const escaped = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
 /**
- * Every metric that any run has a value of, in the order of first appearance, with how it is compared.
+ * Returns the comparison rules for every metric that has a value in any run, in order of first appearance.
  *
- * @throws InputError when a threshold is written in a unit the metric does not have
+ * @throws InputError if a threshold has the wrong unit for its metric
  */
 export function measuresOf(runs: readonly RunRecord[], thresholds: readonly Threshold[]): Measure[] {
   const names = [...new Set(runs.flatMap((run) => Object.keys(run.values)))];
@@ -122,7 +132,10 @@ export function measuresOf(runs: readonly RunRecord[], thresholds: readonly Thre
   });
 }
 
-/** The reason why a metric is shown but judged on request only; undefined when it is judged. */
+/**
+ * Returns the reason why a metric is displayed but evaluated only on request, or undefined if it is evaluated by
+ * default.
+ */
 export function whyOnlyShown(metric: string, runs: readonly RunRecord[]): string | undefined {
   const open = runs.every(({ conditions }) => conditions["workload.arrival.rate"] !== undefined);
   const found = parsed(metric, runs);

@@ -1,34 +1,37 @@
 import { median, sorted } from "../metrics/numbers.ts";
 
-/** Values of both sides under the same conditions. */
+/** The values of both sides that were measured under the same conditions. */
 export interface Stratum {
   readonly first: readonly number[];
   readonly second: readonly number[];
 }
 
-/** The rank test of two sides: does the second tend to larger values than the first? */
+/** The result of a rank test of whether the second side tends to have larger values than the first. */
 export interface RankTest {
-  /** Pairs (x of the first, y of the second) with y above x, ties counted half. */
+  /** The U statistic: the number of pairs (x from the first side, y from the second) with y > x. Ties count as half. */
   readonly u: number;
-  /** All such pairs. */
+  /** The total number of pairs. */
   readonly pairs: number;
-  /** Probability, were both alike, of a `u` as large or larger; as small or smaller; as far from the middle or farther. */
+  /** The p-value for a `u` at least this large. `less` is the p-value for the other tail, and `twoSided` for both. */
   readonly greater: number;
   readonly less: number;
   readonly twoSided: number;
 }
 
-/** Up to so many values in all, the distribution is counted; beyond, the normal approximation is good to 1e-3 and better. */
+/**
+ * The largest combined sample size for which the exact distribution is computed. Above it, the normal approximation is
+ * accurate to 1e-3.
+ */
 const exactUpTo = 60;
 
 /**
- * Mann and Whitney's test (Annals of Mathematical Statistics 18, 1947). Values are ranked within their own conditions, such as
- * the combinations of a study, so that differences between conditions do not count (van Elteren, Bulletin de l'Institut
- * International de Statistique 37, 1960).
+ * Runs the Mann-Whitney U test (Annals of Mathematical Statistics 18, 1947). Values are ranked within their stratum,
+ * such as one combination of a study, so that differences between strata have no effect (van Elteren, Bulletin de
+ * l'Institut International de Statistique 37, 1960).
  *
- * Exact, given the values: every way of sharing them out between the two sides is counted, so ties need no correction
- * and no shape of distribution is assumed. Larger samples take the normal approximation, with the variance corrected
- * for ties and half a pair for continuity. Infinite values are allowed; NaN is not.
+ * For small samples, the test is exact: it counts every assignment of the values to the two sides, so it needs no tie
+ * correction and assumes no distribution. Larger samples use the normal approximation with tie and continuity
+ * corrections. Infinite values are allowed; NaN is not.
  */
 export function rankTest(strata: readonly Stratum[]): RankTest {
   const isExact = strata.every(({ first, second }) => first.length + second.length <= exactUpTo);
@@ -70,9 +73,9 @@ function exactTails(counts: Float64Array, at: number): { greater: number; less: 
   return { greater: (above + equal) / all, less: (below + equal) / all };
 }
 
-/** Distribution of the sum of two independent numbers; the first one's counts may have been scaled. */
+/** Returns the distribution of the sum of two independent variables. The counts of the first one may be scaled. */
 function convolved(one: Float64Array, other: Float64Array): Float64Array<ArrayBuffer> {
-  if (one.length === 1) return Float64Array.from(other); // whole counts stay whole
+  if (one.length === 1) return Float64Array.from(other); // Skip the scaling, so that integer counts stay exact.
   const all = other.reduce((sum, count) => sum + count, 0);
   const sums = new Float64Array(one.length + other.length - 1);
   one.forEach((count, index) => {
@@ -83,7 +86,10 @@ function convolved(one: Float64Array, other: Float64Array): Float64Array<ArrayBu
   return sums;
 }
 
-/** Ranks from 1, equal values with the mean of theirs, and how many values are equal to each other, in rising order. */
+/**
+ * Returns the 1-based ranks, in which tied values get their mean rank, and the size of each group of equal values in
+ * ascending order.
+ */
 function midRanks(values: readonly number[]): { ranks: number[]; ties: number[] } {
   const order = values.map((_, index) => index).sort((a, b) => compareNumbers(values[a] ?? 0, values[b] ?? 0));
   const ranks = new Array<number>(values.length).fill(0);
@@ -102,16 +108,18 @@ function midRanks(values: readonly number[]): { ranks: number[]; ties: number[] 
   return { ranks, ties };
 }
 
-/** Unlike subtraction, right for two infinities. */
+/** Compares two numbers. Unlike subtraction, this also works for two infinities. */
 const compareNumbers = (a: number, b: number): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Counts for a few thousand tests of like shape are asked for in a row; the last ones are kept. */
+/**
+ * Caches the results of `rankSumCounts`, because thousands of consecutive tests have the same sample sizes and ties.
+ */
 const knownCounts = new Map<string, Float64Array>();
 const knownCountsLimit = 64;
 
 /**
- * In how many ways `taken` of the ranked values have each sum of ranks; index is twice the sum, so that half ranks of
- * ties are whole. By adding one value after the other (Streitberg and Röhmel's shift algorithm, 1986).
+ * Counts the ways to choose `taken` ranked values for each rank sum. The index is twice the sum, so that the half ranks
+ * of ties are integers. Uses the shift algorithm of Streitberg and Röhmel (1986).
  */
 function rankSumCounts(ties: readonly number[], taken: number): Float64Array {
   const key = `${taken}:${ties.join()}`;
@@ -144,14 +152,17 @@ function rankSumCounts(ties: readonly number[], taken: number): Float64Array {
   return found;
 }
 
-/** Differences of all pairs under the same conditions; two infinities do not differ. */
+/** Returns the differences of all pairs within each stratum. The difference of two equal infinities is 0. */
 const differences = (strata: readonly Stratum[]): number[] =>
   strata.flatMap(({ first, second }) => first.flatMap((x) => second.map((y) => (x === y ? 0 : y - x))));
 
-/** By how much the second side lies above the first: the median of all differences (Hodges and Lehmann, 1963). */
+/**
+ * Estimates how far the second side lies above the first, as the median of all pairwise differences (Hodges and
+ * Lehmann, 1963).
+ */
 export const shiftOf = (strata: readonly Stratum[]): number => median(differences(strata));
 
-/** The same test after the first side was moved. */
+/** Runs the rank test after adding `shift` to the values of the first side. */
 export const rankTestAfter = (strata: readonly Stratum[], shift: number): RankTest =>
   rankTest(strata.map(({ first, second }) => ({ first: first.map((value) => value + shift), second })));
 
@@ -161,8 +172,8 @@ export interface Interval {
 }
 
 /**
- * The shifts that the test does not refuse: the true one is below the upper end, and above the lower one, with a probability of
- * `1 - alpha` each. Null where there are too few values to refuse any.
+ * Returns the confidence interval of the shift: the shifts that the rank test does not reject. Each end holds with a
+ * probability of `1 - alpha`. Returns null if there are too few values to reject any shift.
  */
 export function shiftInterval(strata: readonly Stratum[], alpha: number): Interval | null {
   const shifts = sorted(differences(strata).filter(Number.isFinite));
@@ -172,7 +183,10 @@ export function shiftInterval(strata: readonly Stratum[], alpha: number): Interv
   return low === undefined || high === undefined || !isBounded ? null : { low, high };
 }
 
-/** Place of the first value for which something holds that holds for all larger ones, too; the length where there is none. */
+/**
+ * Uses binary search to find the index of the first value that satisfies a monotonic predicate. Returns the length if
+ * there is none.
+ */
 function firstWhere(values: Float64Array, holds: (value: number) => boolean): number {
   let low = 0;
   let high = values.length;
@@ -185,8 +199,8 @@ function firstWhere(values: Float64Array, holds: (value: number) => boolean): nu
 }
 
 /**
- * p-values corrected for how many there are, so that one of all tests at most is wrong with the probability asked for
- * (Holm, Scandinavian Journal of Statistics 6, 1979). In the order given.
+ * Corrects p-values for multiple comparisons to control the family-wise error rate (Holm, Scandinavian Journal of
+ * Statistics 6, 1979). The order is preserved.
  */
 export function holm(pValues: readonly number[]): number[] {
   const order = pValues.map((_, index) => index).sort((a, b) => (pValues[a] ?? 1) - (pValues[b] ?? 1));
@@ -200,8 +214,8 @@ export function holm(pValues: readonly number[]): number[] {
 }
 
 /**
- * The standard normal distribution function, by Marsaglia's series (Journal of Statistical Software 11(4), 2004):
- * absolute error under 1e-15, which is more than a p-value or a bootstrap bound needs.
+ * Returns the standard normal CDF, using Marsaglia's series (Journal of Statistical Software 11(4), 2004). The absolute
+ * error is below 1e-15, which is ample for a p-value.
  */
 export function normalCdf(x: number): number {
   if (Math.abs(x) > 8) {
@@ -216,7 +230,7 @@ export function normalCdf(x: number): number {
   return 0.5 + sum * Math.exp(-0.5 * x * x - 0.5 * Math.log(2 * Math.PI));
 }
 
-/** The value a share `p` of a standard normal lies below, by halving; ±8 for shares that differ from 0 or 1 by less. */
+/** Returns the `p` quantile of the standard normal distribution, found by bisection. The result is clamped to ±8. */
 export function normalQuantile(p: number): number {
   let low = -8;
   let high = 8;

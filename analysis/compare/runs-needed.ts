@@ -1,23 +1,27 @@
 import { normalQuantile, rankTestAfter, type Stratum } from "./rank-test.ts";
 
-/** Share of comparisons of that size that should be settled. */
+/** The statistical power: the probability that a comparison with the recommended number of runs is conclusive. */
 const power = 0.8;
-/** More than this many further runs a side are no sensible advice. */
+/** The largest number of additional runs per side that is worth recommending. */
 const mostRuns = 100;
 
 /**
- * Runs a side for a rank test to be significant at `alpha` (one-sided) with 80 % power, when a value of one side
- * exceeds one of the other with probability `superiority`: Noether (JASA 82, 1987), eq. for equal sides.
+ * Returns the runs per side that a one-sided rank test needs to be significant at `alpha` with 80 % power.
+ * `superiority` is the probability that a value of one side exceeds a value of the other. Uses the formula for equal
+ * sample sizes by Noether (JASA 82, 1987).
  */
 export function noetherRuns(superiority: number, alpha: number): number {
   const z = normalQuantile(1 - alpha) + normalQuantile(power);
   return z ** 2 / (6 * (superiority - 0.5) ** 2);
 }
 
-/** Least number of runs a side with which a rank test can be significant at all: total separation has one way of many. */
+/**
+ * Returns the minimum number of runs per side at which a rank test can be significant, which requires that the two
+ * sides do not overlap.
+ */
 export function leastRuns(alpha: number): number {
   let runs = 1;
-  let ways = 2; // to choose one side's values from both
+  let ways = 2; // The number of ways to choose one side's values from all values.
   while (1 / ways > alpha) {
     runs += 1;
     ways *= (2 * (2 * runs - 1)) / runs;
@@ -26,8 +30,9 @@ export function leastRuns(alpha: number): number {
 }
 
 /**
- * Further runs a side that would probably settle an unclear metric, were the true change the one seen: to show that it
- * is a change, when it reaches the margin, else to rule the margin out. Null when more than a hundred would be needed.
+ * Estimates the additional runs per side that would decide an unclear metric, assuming that the observed change is the
+ * true one. If the change reaches the margin, the goal is to show that it is significant. Otherwise, the goal is to
+ * rule out a change as large as the margin. Returns null if more than 100 runs would be needed.
  */
 export function furtherRuns(
   { strata, margin }: { readonly strata: readonly Stratum[]; readonly margin: number },

@@ -7,25 +7,25 @@ import { failingOperations } from "../metrics/success.ts";
 import { type Analysis, analyseRun } from "../summary.ts";
 import { experimentConditions, flatten } from "./conditions.ts";
 
-/** A run as read for a comparison. */
+/** A run that has been loaded for a comparison. */
 export interface ReadRun {
   readonly record: RunRecord;
-  /** Checks that speak against it; an invalid run is never compared. */
+  /** The validity checks that the run failed. An invalid run is never compared. */
   readonly against: readonly string[];
-  /** Latency by operation, successes only; empty when results are damaged, as is `workers`. */
+  /** The latency of successful requests, by operation. This and `workers` are empty if the results are damaged. */
   readonly latency: ReadonlyMap<string, Histogram>;
   readonly workers: readonly WorkerResult[];
 }
 
 /**
- * Measures a run folder again from its raw results, so that every run of a comparison is measured by the same program.
- * Runs that were valid when they were made stay so.
+ * Recomputes the metrics of a run from its raw results, so that all runs in a comparison are analyzed by the same code.
+ * A run that was originally valid stays valid.
  *
- * @throws InputError when there is no such folder
+ * @throws InputError if the folder does not exist
  */
 export const readRunRecord = async (folder: string): Promise<ReadRun> => recordOf(await analyseRun(folder));
 
-/** The same of a run that has just been measured. */
+/** Converts the analysis of a run into the form that comparisons use. */
 export function recordOf({ data, whole, summary: judged, anew: summary }: Analysis): ReadRun {
   const operations = Object.entries(summary.operations);
   const record = {
@@ -58,7 +58,7 @@ export function recordOf({ data, whole, summary: judged, anew: summary }: Analys
   };
 }
 
-/** A comparison of metrics would not detect these violations. */
+/** Returns the violated properties that have no metric, because a comparison of metrics would not detect them. */
 function violatedWithoutMetric(whole: WholeRun | null): Pick<RunRecord, "violated"> {
   const properties = (whole?.checked ?? [])
     .flatMap(({ violations }) => violations)
@@ -66,14 +66,16 @@ function violatedWithoutMetric(whole: WholeRun | null): Pick<RunRecord, "violate
   return properties.length === 0 ? {} : { violated: [...new Set(properties)] };
 }
 
-/** Objectives say which way is better where nobody else knows. */
+/**
+ * Derives whether higher or lower is better for PromQL and log metrics. Only their objectives provide this information.
+ */
 function expressionsOf(whole: WholeRun | null): Pick<RunRecord, "expressions"> {
   const own = whole?.objectives.filter(({ promql, log }) => promql !== undefined || log !== undefined) ?? [];
   const better = own.map(({ metric, max }) => [metric, max === undefined ? "higher" : "lower"] as const);
   return better.length === 0 ? {} : { expressions: Object.fromEntries(better) };
 }
 
-/** The metrics, and null for those that were worse than could be measured. */
+/** Returns the metric values, with null for those that were too bad to be measured. */
 function valuesOf(whole: WholeRun | null): RunRecord["values"] {
   return { ...whole?.metrics, ...Object.fromEntries((whole?.unbounded ?? []).map((metric) => [metric, null])) };
 }
@@ -83,7 +85,7 @@ function environmentConditions({ target, environment }: Summary): Record<string,
   return { target: JSON.stringify(target), ...(environment === null ? {} : { nodes: JSON.stringify(sizes) }) };
 }
 
-/** Nodes report what the kernel left them, some KiB more or less at each start: whole GiB say what size they are. */
+/** Rounds a node's memory to whole GiB, because the reported value varies by a few KiB between boots. */
 function roundedMemory(memory: string): string {
   const kibibytes = /^(\d+)Ki$/.exec(memory)?.[1];
   return kibibytes === undefined ? memory : `${Math.round(Number(kibibytes) / 2 ** 20)}Gi`;

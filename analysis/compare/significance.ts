@@ -4,31 +4,37 @@ import type { Measure } from "./metrics.ts";
 import { holm, type Interval, rankTest, rankTestAfter, type Stratum, shiftInterval, shiftOf } from "./rank-test.ts";
 import { furtherRuns } from "./runs-needed.ts";
 
-/** One metric's values, one a run; Infinity where a run was worse than could be measured. */
+/** The values of one metric, one per run. Infinity means that the value was too bad to be measured. */
 export interface Sample extends Measure {
   readonly baseline: readonly number[];
   readonly candidate: readonly number[];
-  /** The reason why it is shown without being judged. */
+  /** The reason why the metric is displayed but not evaluated. */
   readonly onlyShown?: string | undefined;
-  /** The same values by the conditions of their runs: only those under the same ones are compared. */
+  /** The same values, grouped by the conditions of their runs. Values are compared only within a group. */
   readonly strata: readonly Stratum[];
 }
 
 /** Error rates that a comparison accepts. */
 export interface JudgeOptions {
-  /** Probability of calling any metric changed when none is, and of passing one that is worse by its threshold. */
+  /**
+   * The probability of reporting a change when no metric changed, and of passing a metric that is worse by its
+   * threshold.
+   */
   readonly alpha: number;
-  /** 0 for no intervals, and then nothing passes. Other numbers are all the same; intervals once needed so many samples. */
+  /**
+   * 0 disables confidence intervals, so that no metric can pass the test. All other values are equivalent, because the
+   * intervals use no resampling.
+   */
   readonly resamples: number;
 }
 
 export const defaultJudgeOptions: JudgeOptions = { alpha: 0.05, resamples: 4_000 };
 
-/** A sample with its tests, before the correction. */
+/** Runs the statistical tests on a sample, without the correction for multiple comparisons. */
 function tested(sample: Sample) {
   const { better, scale, threshold, floor, onlyShown } = sample;
   const sign = better === "lower" ? 1 : -1;
-  // On this scale a change is a shift, and a worsening a shift upwards.
+  // Transform the values so that a change is an additive shift, and a positive shift is a deterioration.
   const place = (value: number): number => sign * (scale === "relative" ? Math.log(Math.max(value, floor)) : value);
   const margin = scale === "relative" ? sign * Math.log(1 + sign * threshold) : threshold;
   const strata = sample.strata.map(({ first, second }) => ({ first: first.map(place), second: second.map(place) }));
@@ -38,9 +44,9 @@ function tested(sample: Sample) {
 type Tested = ReturnType<typeof tested>;
 
 /**
- * Judges every metric. A metric is *worse* (or *better*) when its corrected p-value is at most alpha and its change
- * reaches the threshold. It is *no worse* when the rank test rules out a change of the threshold. Everything else is
- * *unclear*.
+ * Classifies every metric. A metric is *worse* (or *better*) if its corrected p-value is at most alpha and its change
+ * reaches the threshold. It is *no worse* if the rank test rules out a change as large as the threshold. Everything
+ * else is *unclear*.
  */
 export function judge(
   samples: readonly Sample[],
@@ -56,19 +62,19 @@ export function judge(
 }
 
 /**
- * False for a metric that cannot be found changed: one with the same value in every run, whatever the sides, so
- * it need not be corrected for (Tarone, Biometrics 46, 1990).
+ * Returns true if a metric counts toward the multiple-comparison correction. A metric with the same value in every run
+ * can never be significant, so it is excluded (Tarone, Biometrics 46, 1990).
  */
 const isTest = ({ sample: { baseline, candidate }, withoutTest }: Tested): boolean =>
   withoutTest === undefined && new Set([...baseline, ...candidate]).size > 1;
 
-/** Back to a share of the baseline, or to the metric's unit. */
+/** Converts a shift back into a fraction of the baseline, or into the metric's unit. */
 function changeOf({ better, scale }: Measure, shift: number): number {
   const signed = better === "lower" ? shift : -shift;
   return scale === "relative" ? Math.expm1(signed) : signed;
 }
 
-/** Things that must never go wrong, such as lost writes, are no matter of chance when all was well on one side. */
+/** Classifies a correctness metric, such as lost writes, without a statistical test if one side had no violations. */
 function settled({ flawless, baseline, candidate }: Sample): { finding: Finding; why: string } | undefined {
   if (flawless === undefined) {
     return undefined;

@@ -16,7 +16,7 @@ export const words: Readonly<Record<Finding, string>> = {
 const styles = { worse: "red", unclear: "yellow", "no-worse": "green", better: "green", shown: "dim" } as const;
 const outcomeStyles = { pass: "green", regression: "red", inconclusive: "yellow", invalid: "yellow" } as const;
 
-/** A comparison as text for a terminal; ends with a newline. */
+/** Renders a comparison for a terminal. The text ends with a newline. */
 export function renderComparison(comparison: Comparison, options: RenderOptions): string {
   const paint = (style: Parameters<typeof styleText>[0], text: string): string =>
     options.color ? styleText(style, text, { validateStream: false }) : text;
@@ -41,7 +41,7 @@ export function renderComparison(comparison: Comparison, options: RenderOptions)
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
 }
 
-/** A comparison as Markdown, for a pull request. */
+/** Renders a comparison as Markdown, for a pull request. */
 export function renderComparisonMarkdown(comparison: Comparison): string {
   const judged = inOrder(comparison.metrics).filter(({ finding }) => finding !== "shown");
   const sections = [
@@ -66,7 +66,7 @@ export function renderComparisonMarkdown(comparison: Comparison): string {
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
 }
 
-/** Sorts by importance, otherwise as measured. */
+/** Sorts metrics by the severity of their finding, and otherwise keeps their order. */
 export const inOrder = (metrics: readonly MetricComparison[]): MetricComparison[] =>
   order.flatMap((finding) => metrics.filter((metric) => metric.finding === finding));
 const order = ["worse", "unclear", "better", "no-worse", "shown"] as const;
@@ -93,7 +93,7 @@ export function cellsOf(metric: MetricComparison): string[] {
   ];
 }
 
-/** `+12.3 %`, `-0.4 pp` for shares, `+2` for counts. */
+/** Formats a change as `+12.3 %`, as `-0.4 pp` for ratios, or as `+2` for counts. */
 function changeText({ scale, kind }: MetricComparison, change: number | null): string {
   if (change === null) {
     return "unbounded";
@@ -136,7 +136,7 @@ export function sidesText({ baseline, candidate }: Comparison): string[] {
 
 const imageText = ({ images }: Comparison["baseline"], name: string): string => images[name]?.join(" and ") ?? "none";
 
-/** Notes on the data behind the findings, and on the runs that would settle unclear ones. */
+/** Returns notes on the statistical method, and on the additional runs that would decide unclear metrics. */
 export function notes(comparison: Comparison): string[] {
   const { metrics, tests, alpha, outcome, more_runs } = comparison;
   if (outcome === "invalid") {

@@ -12,7 +12,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 import { fileName } from "./run-findings.ts";
 import { type Frame, seconds } from "./schedule.ts";
 
-/** An objective as an experiment has it. */
+/** An objective in the form in which it is written in an experiment file. */
 type WrittenObjective = Readonly<Record<string, string | number>>;
 
 /** Returns the objective that a violation misses, as a user would write it. */
@@ -27,15 +27,15 @@ function objectiveOf(
 
 const lateKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
 
-/** Without this objective, a run in which most requests fell into a fault would fail. */
+/** Without this objective, a run in which most requests were sent during a fault would fail. */
 const anySuccessRatio: WrittenObjective = { metric: "success_ratio", min: 0 };
 
 /** The lowest `recover` that an experiment accepts. The search's default comes from a checker, and can be shorter. */
 const shortestRecoverMs = 5_000;
 
 /**
- * The experiment in which faults are tried: with the objectives that faults alone may not make it miss. Times, rates and shares of
- * successes are left out, since a fault slows every network.
+ * Returns the base experiment of a fault search. It keeps only the objectives that must hold despite faults. Objectives
+ * on latencies, rates and success ratios are dropped, because a fault slows down any network.
  */
 export function frameOf(experiment: Experiment, search?: Pick<FaultSearchRange, "choices" | "recover">): Frame {
   const { arrival, phases } = experiment.workload;
@@ -63,7 +63,10 @@ export function frameOf(experiment: Experiment, search?: Pick<FaultSearchRange, 
   };
 }
 
-/** Some properties need a certain fault. Runs that try other faults waive them, or none of these runs would count. */
+/**
+ * Some properties can only be checked with a specific fault. Runs with other faults waive them, or these runs would all
+ * be inconclusive.
+ */
 function waivers({ network, waive = [] }: Experiment): Pick<Frame, "waive"> {
   const system = systemOf(network);
   const waivedWith = (faults: readonly WrittenFault[]) =>
@@ -71,10 +74,13 @@ function waivers({ network, waive = [] }: Experiment): Pick<Frame, "waive"> {
   return waivedWith([]).length === 0 ? {} : { waive: (faults) => [...new Set([...waive, ...waivedWith(faults)])] };
 }
 
-/** With fewer, the others are no majority while one is away. */
+/** The smallest network in which a majority remains while one member is down. */
 const leastMembers = 3;
 
-/** The smaller network, where a field says how many members there are and nothing else in the experiment needs them all. */
+/**
+ * Returns a smaller variant of the network, if one field sets the member count and no other setting requires all
+ * members.
+ */
 function fewerMembers(experiment: Experiment): Pick<Frame, "smaller"> {
   const { network } = experiment;
   const { members, validators } = systemOf(network);
@@ -86,7 +92,8 @@ function fewerMembers(experiment: Experiment): Pick<Frame, "smaller"> {
   const field = Object.entries(network).find(setsMembers)?.[0];
   if (field === undefined || all <= leastMembers) return {};
   const smaller = { ...experiment, network: withLeast(field) } as Experiment;
-  const needsAll = crossFieldProblems(smaller).some(({ path }) => !/^(faults|actions|objectives)/.test(path)); // others come
+  // Problems in faults, actions and objectives are ignored, because the search replaces these sections.
+  const needsAll = crossFieldProblems(smaller).some(({ path }) => !/^(faults|actions|objectives)/.test(path));
   return needsAll ? {} : { smaller: { path: `network.${field}`, experiment: smaller, members: leastMembers } };
 }
 
@@ -99,7 +106,7 @@ function objectivesOf(experiment: Experiment): Objective[] {
   return experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || isStrict(metric));
 }
 
-/** Bounds of counts and values are written as they are resolved. */
+/** Converts an objective on a count or value back to its written form. Its bounds need no unit. */
 function writtenObjective({ metric, min, max, ...source }: Objective): WrittenObjective {
   const { promql, log, during } = source as Readonly<Record<string, string | undefined>>;
   const judged =

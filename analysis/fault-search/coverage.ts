@@ -31,7 +31,7 @@ export function triedFaults({ runs }: Pick<StudyRecord, "runs">): TriedFault[] {
   return tried.sort((a, b) => b.acted - a.acted);
 }
 
-/** Counts pairs of faults in a row by their kinds: `kill, pause`. */
+/** Counts pairs of consecutive faults. The key names both kinds, such as `kill, pause`. */
 export function triedPairs({ runs }: Pick<StudyRecord, "runs">): ReadonlyMap<string, number> {
   const pairs = new Map<string, number>();
   for (const { seen } of runs) {
@@ -48,12 +48,12 @@ const actedIn = (seen: Seen | undefined) =>
   seen !== undefined && (seen.tells || seen.broken.length > 0) ? seen.faults.filter(tookEffect) : [];
 
 /**
- * Returns the upper 95 % bound of the share of runs that fail, if none of `runs` did. A run is one trial, because its faults share the
- * state of the network and the checks after the load.
+ * Returns the upper 95 % confidence bound of the failure rate, given that none of `runs` failed. Each run is one trial,
+ * because its faults share the state of the network and the checks after the load.
  */
 export const ruledOut = (runs: number): number => 1 - 0.05 ** (1 / runs);
 
-/** Returns `failure in over 3 % of runs`. The bound is valid only for a fault without a failed run. */
+/** Returns a text such as `failure in over 3 % of runs`. The bound is valid only for a fault without a failed run. */
 export const ruledOutText = (fault: TriedFault): string =>
   fault.survived === 0 || fault.broke > 0
     ? "nothing"

@@ -3,57 +3,68 @@ import type { FaultChoice } from "../../schema/study/fault-choices.ts";
 import type { Experience } from "./history.ts";
 import { type Gap, gaps, type Schedule, type TimedFault } from "./schedule.ts";
 
-/** A search for faults: what it may try, and for how long. */
+/** The parameters of a fault search: which faults it may inject, and its time budget. */
 export interface SearchPlan {
   readonly seed: number;
   readonly forMs: number;
   readonly choices: readonly FaultChoice[];
-  /** Most faults that last at the same time. */
+  /** The maximum number of concurrent faults. */
   readonly atOnce: number;
-  /** How long the load continues after the last fault, so that the network can show that it serves again. */
+  /** How long the load continues after the last fault, to show that the network has recovered. */
   readonly recoverMs: number;
-  /** Members of a smaller network that would do as well; absent where the experiment has no more. */
+  /** The member count of a smaller network that the search may use. Absent if the network cannot be reduced. */
   readonly fewerMembers?: number | undefined;
-  /** True for faults that one run can have together; with a number of members, in the smaller network. */
+  /**
+   * Returns true if the faults can be combined in one run. If `members` is given, the check uses the smaller network.
+   */
   readonly allows: (faults: readonly TimedFault[], members?: number) => boolean;
 }
 
-/** Before the first fault, so that there is something to lose. */
+/** The start time of the first fault, which leaves time to write data that could be lost. */
 export const firstMs = 3_000;
-/** The latest start of a fault. The first run is short, because most bugs need no more than a fault or two. */
+/** The latest start time of a fault. The first run is short, because most bugs need only one or two faults. */
 const lastMs = { first: 30_000, usual: 75_000 };
-/** The durations to choose from, the shortest first. Each side of a partition of twins needs time to finalize a block. */
+/**
+ * Returns the fault durations to choose from, the shortest first. Each side of a partition of twins needs time to
+ * finalize a block.
+ */
 export const lengthsOf = ({ separatesTwins }: FaultChoice): number[] =>
   separatesTwins ? [10_000, 15_000, 30_000] : [3_000, 3_000, 5_000, 5_000, 10_000];
 /** After this many faults in close succession, the network gets time to recover. */
 const mostInARow = 8;
 
-/** A fault, and its place in time relative to the one before it. */
+/** A fault, and its timing relative to the previous fault. */
 interface Step {
   readonly choice: FaultChoice;
   readonly gap: Gap;
 }
 
-/** Relative chances of exposing a bug, chosen with scripts/benchmark-search.ts. A pair of faults of rank 0 has 1. */
+/**
+ * The relative chances of exposing a bug, tuned with scripts/benchmark-search.ts. A pair of rank 0 faults has the
+ * weight 1.
+ */
 const weights = {
-  /** A fault of rank 0 by itself. */
+  /** The weight of a single rank 0 fault. */
   single: 3,
-  /** The factor for each rank of the two faults of a pair. */
+  /** The factor that is applied once per rank of each fault in a pair. */
   pairRank: 0.35,
-  /** The factor for the same fault twice, which interrupts the recovery from itself. */
+  /** The factor for repeating a fault, which interrupts the recovery from its first occurrence. */
   same: 2,
   /** The factor for each earlier attempt. */
   retry: 0.3,
   /** The factor for a fault that waits until the network has recovered, which takes time. */
   later: 0.5,
-  /** The largest random factor, so that seeds differ. */
+  /** The largest random factor, so that different seeds produce different schedules. */
   jitter: 1.5,
 } as const;
 
-/** A member that starts late is down from the beginning, so its start is the first fault of a run. */
+/** Returns true for a late start. The member is down from the start of the run, so this must be the first fault. */
 const startsLate = ({ fault }: FaultChoice): boolean => faultTraits[fault.kind].startsLate === true;
 
-/** Twins that are already separated cannot be separated again in the same way. */
+/**
+ * Returns true if a step may follow another fault. Twins that are already separated cannot be separated again in the
+ * same way.
+ */
 const canFollow = ({ choice, gap }: Step, before: FaultChoice): boolean =>
   !startsLate(choice) && !(gap === "during" && choice === before && choice.separatesTwins);
 
@@ -61,8 +72,9 @@ const stepName = (before: FaultChoice | undefined, { choice, gap }: Step): strin
   `${before?.name ?? ""}, ${gap}: ${choice.name}`;
 
 /**
- * Draws the faults of a run. Each next fault is the one with the best estimated chance of exposing a bug, either by itself or
- * together with the fault before it. Attempts lower that chance, which spreads the search over members and pairs of faults.
+ * Generates the fault schedule of a run. Each step picks the fault with the best estimated chance of exposing a bug,
+ * either alone or together with the previous fault. Earlier attempts lower that chance, which spreads the search over
+ * members and pairs of faults.
  */
 export function drawSchedule(plan: SearchPlan, experience: Experience, random: () => number): Schedule {
   const tried = triedSteps(experience);
@@ -96,8 +108,9 @@ function countAttempt(tried: Map<string, number>, before: FaultChoice | undefine
 }
 
 /**
- * Counts the attempts of each fault, and of each pair of consecutive faults, in conclusive runs. A fault that was not applied, usually
- * because its members were still down, gets one more chance before it counts, but not in the same pair.
+ * Counts the attempts of each fault, and of each pair of consecutive faults, in conclusive runs. If a fault was not
+ * applied, usually because its members were still down, its first miss counts only for the pair, so the fault is
+ * retried in another pair.
  */
 function triedSteps({ runs }: Pick<Experience, "runs">): Map<string, number> {
   const tried = new Map<string, number>();
@@ -117,9 +130,10 @@ function triedSteps({ runs }: Pick<Experience, "runs">): Map<string, number> {
 }
 
 /**
- * Leaves out what no network could survive: members that lose their data one after the other, without time to copy it.
+ * Returns false for sequences that no network could survive, such as members that lose their data one after another
+ * without time to replicate it.
  *
- * @param row Faults since the network last had time to recover
+ * @param row The faults since the network last had time to recover
  */
 const isFair = ({ choice, gap }: Step, row: readonly TimedFault[]): boolean =>
   gap === "later" ||
@@ -163,6 +177,6 @@ function placed({ choice, gap }: Step, faults: readonly TimedFault[], { plan, ex
   };
 }
 
-/** A measure phase that is long enough to see the network serve again. */
+/** Returns a duration for the measure phase that is long enough to observe the recovery from all faults. */
 export const lengthFor = (faults: readonly TimedFault[], experience: Experience, recoverMs: number): number =>
   Math.ceil((Math.max(firstMs, ...faults.map((fault) => experience.endOf(fault))) + recoverMs + 3_000) / 1_000) * 1_000;

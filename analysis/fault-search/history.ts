@@ -2,26 +2,29 @@ import { type Seen, tookEffect } from "../../schema/study/fault-search.ts";
 import { median } from "../metrics/numbers.ts";
 import { type Schedule, scheduleText, type TimedFault } from "./schedule.ts";
 
-/** A run of a search. */
+/** The result of one run of a fault search. */
 export interface Made {
   readonly run: string;
   readonly seen: Seen;
-  /** Null where the command died meanwhile. */
+  /** The duration of the run, or null if the command was interrupted during it. */
   readonly tookMs: number | null;
 }
 
-/** A run with what was asked for. */
+/** A run of a fault search, with the schedule that it was given. */
 export interface Tried extends Made {
   readonly schedule: Schedule;
 }
 
-/** Time that a run takes beside its load, until some have shown it; the first one may build images and take much longer. */
+/**
+ * The assumed overhead of a run in addition to its measure phase, until it has been measured. The first run is not
+ * representative, because it may build images.
+ */
 const usualBesideMs = 20_000;
 
-/** Times of a network that nobody has seen yet. */
+/** The assumed times until a member recovers and until a new leader is elected, before any have been measured. */
 const usualMs = { back: 4_000, leader: 2_000 };
 
-/** The runs of a search so far, and what can be learned from them. */
+/** The runs of a search so far, and the estimates that are derived from them. */
 export class Experience {
   readonly runs: Tried[] = [];
   spentMs = 0;
@@ -38,13 +41,13 @@ export class Experience {
     return tried;
   }
 
-  /** Time that a run takes beside its load. */
+  /** The typical overhead of a run in addition to its measure phase. */
   get besideLoadMs(): number {
     const times = this.runs.slice(1).map(({ tookMs, schedule }) => (tookMs ?? 0) - schedule.measureMs);
     return times.length === 0 ? usualBesideMs : median(times);
   }
 
-  /** Runs of a schedule that tell something of a finding, and in how many of them it broke. */
+  /** Counts the runs of a schedule that are conclusive for a finding, and how many of them reproduced it. */
   count(schedule: Schedule, what: string): Counted {
     const own = this.runs.filter((tried) => isSame(tried.schedule, schedule));
     const broke = own.filter((tried) => breaks(tried, what)).length;
@@ -52,13 +55,13 @@ export class Experience {
     return { broke, of: broke + held, untold: own.length - broke - held };
   }
 
-  /** When everything that a fault did will be undone, as far as earlier ones tell. */
+  /** Estimates when the network will have recovered from a fault, based on earlier runs. */
   endOf({ choice, atMs, forMs }: TimedFault): number {
     if (choice.lasts) return atMs + (forMs ?? 0);
     return atMs + (forMs ?? 0) + this.#usual(choice.fault.kind, "back");
   }
 
-  /** Time from a fault to the next leader. */
+  /** Estimates the time from a fault until a new leader is elected. */
   leaderMs({ kind }: TimedFault["choice"]["fault"]): number {
     return this.#usual(kind, "leader");
   }
@@ -83,15 +86,18 @@ export class Experience {
 export interface Counted {
   readonly broke: number;
   readonly of: number;
-  /** Runs that say nothing. */
+  /** The number of inconclusive runs. */
   readonly untold: number;
 }
 
-/** True for schedules with the same faults and the same load. */
+/** Returns true if two schedules have the same faults and the same load. */
 export const isSame = (one: Schedule, other: Schedule): boolean =>
   one === other || scheduleText(one) === scheduleText(other);
 
-/** A schedule holds only where all of its faults acted. */
+/**
+ * Returns true if a run is conclusive and all of its faults took effect. Only such a run shows that the network
+ * survives a schedule.
+ */
 const tellsAll = ({ seen }: Tried): boolean => seen.tells && seen.faults.every(tookEffect);
 
 export const breaks = ({ seen }: Pick<Tried, "seen">, what: string): boolean =>

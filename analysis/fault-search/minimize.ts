@@ -4,79 +4,97 @@ import { breaks, type Counted, type Experience, isSame, type Made, type Tried } 
 import type { Schedule, TimedFault } from "./schedule.ts";
 import { suspects } from "./suspects.ts";
 
-/** Runs that are to be made, one after the other; each result comes back before the next one is asked for. */
+/**
+ * A generator that yields the schedules to run, one at a time, and receives the result of each run before it yields the
+ * next.
+ */
 export type Runs<Result> = Generator<Schedule, Result, Made>;
 
-/** Something that broke, and the shortest schedule that still shows it. */
+/** A failure that the search found, and the smallest schedule that still reproduces it. */
 export interface Finding {
   readonly what: string;
   readonly text: string;
   readonly schedule: Schedule;
-  /** Runs of this schedule, and in how many of them it broke. */
+  /** The number of runs of this schedule, and how many of them reproduced the failure. */
   readonly counted: Counted;
-  /** The last run of it that broke; another one's where none did. */
+  /**
+   * The ID of the last run of this schedule that reproduced the failure, or of a run of another schedule if there is
+   * none.
+   */
   readonly run: string;
 }
 
-/** A schedule still breaks the network when it does so in all but some of its runs. */
+/** The criterion for reproducing a failure: at most `misses` of `runs` runs may pass. */
 interface Rule {
   readonly runs: number;
   readonly misses: number;
-  /** After so many runs that tell nothing, it counts as one that does not; {@link mostUntold} if left out. */
+  /**
+   * The number of inconclusive runs after which the schedule counts as not reproducing the failure. Defaults to
+   * {@link mostUntold}.
+   */
   readonly untold?: number;
 }
 
-/** Runs that tell how often the shortest schedule breaks the network; also those that a rare finding gets. */
+/**
+ * The number of runs that are used to estimate the reproduction rate of the final schedule, even for a rare finding.
+ */
 const countedRuns = 8;
 const rules = {
-  /** For those of which nobody knows how often they break. */
+  /** For schedules whose reproduction rate is unknown. */
   likely: { runs: 3, misses: 1 },
-  /** For simpler ones than one that broke each time. */
+  /** For simplifications of a schedule that reproduced the failure every time. */
   always: { runs: 3, misses: 0 },
-  /** For the shortest one, which is to show the finding to whoever runs it. */
+  /** For the final schedule, which must reproduce the failure reliably for the user. */
   surely: { runs: countedRuns, misses: 0 },
-  /** For faults that are known to break it, several times in a run. */
+  /** For a schedule that repeats faults that are known to cause the failure. */
   again: { runs: 2, misses: 1 },
 } as const satisfies Readonly<Record<string, Rule>>;
 
 const attemptsPerSuspect = 3;
-/** Runs in a row that tell nothing, after which a schedule is given up. */
+/** The number of inconclusive runs after which a schedule is abandoned. */
 const mostUntold = 3;
-/** Faults happen so often in a run that at most this share of runs misses the finding, and up to {@link mostTimes}. */
+/**
+ * The acceptable fraction of runs that miss the finding. Faults are repeated within a run to reach it, up to
+ * {@link mostTimes} times.
+ */
 const missed = 0.05;
 const mostTimes = 6;
 const longestMs = 150_000;
 const weakLoad = 0.25;
-/** Crashes and violations that a metric counts need only `soonMs` of load after the faults. A missing recovery has no metric. */
+/**
+ * Returns true for crashes and for violations that a metric counts, which need only `shortRecoveryMs` of load after the
+ * faults. A missing recovery has no metric.
+ */
 const showsAtOnce = (what: string): boolean => what === "crash" || violationKinds().get(what)?.metric !== undefined;
 const soonMs = 5_000;
 
-/** The search for the cause of one finding. */
+/** Reduces the schedule that triggered a finding to a minimal one that reproduces it. */
 export class Shortening {
   readonly #what: string;
   readonly #plan: SearchPlan;
   readonly #experience: Experience;
-  /** Time that all runs of the search may have taken by then. */
+  /** The total search time at which this minimization must stop. */
   #untilMs: number;
   readonly #report: (finding: Finding) => void;
-  /** Time of a run after its last fault. */
+  /** How long a run continues after its last fault. */
   readonly #afterwardsMs: number;
-  /** The shortest schedule that is known to break the network. */
+  /** The smallest schedule that is known to reproduce the failure. */
   #best: Schedule | undefined;
 
   constructor(what: string, plan: SearchPlan, experience: Experience, report: (finding: Finding) => void) {
     this.#what = what;
     this.#plan = plan;
     this.#experience = experience;
-    this.#untilMs = experience.spentMs + (plan.forMs - experience.spentMs) * 0.75; // others are searched for, too
+    // A quarter of the remaining time is reserved for other findings.
+    this.#untilMs = experience.spentMs + (plan.forMs - experience.spentMs) * 0.75;
     this.#report = report;
     this.#afterwardsMs = showsAtOnce(what) ? Math.min(soonMs, plan.recoverMs) : plan.recoverMs;
   }
 
   /**
-   * Looks for the fewest, shortest faults that still break the network.
+   * Searches for the fewest and shortest faults that still reproduce the failure.
    *
-   * @param sight The run in which it broke first
+   * @param failingRun The run in which the failure was first observed
    */
   *from(sight: Tried): Runs<void> {
     this.#take(sight.schedule);
@@ -108,9 +126,10 @@ export class Shortening {
   }
 
   /**
-   * Tries the suspects of a run in turn, and continues with the first that reproduces the finding, down to a pair of faults.
+   * Tries the suspected fault sequences of a run in turn, and recurses into the first that reproduces the finding, down
+   * to a pair of faults.
    *
-   * @returns the runs with the finding, each with fewer faults than the one before
+   * @returns The runs that had the finding, each with fewer faults than the previous one
    */
   *#narrowed(sight: Tried): Runs<Tried[]> {
     const schedules = suspects(sight, this.#what).map((faults) => this.#scheduleOf(faults));
@@ -124,7 +143,7 @@ export class Shortening {
     return [sight];
   }
 
-  /** Leaves out half of the faults, then a quarter, and at last single ones. */
+  /** Tries to remove half of the faults, then a quarter, and finally individual faults. */
   *#withFewerFaults(from: Schedule): Runs<Schedule> {
     let best = from;
     for (let size = Math.ceil(from.faults.length / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
@@ -136,7 +155,7 @@ export class Shortening {
     return best;
   }
 
-  /** The steps that make a run shorter or smaller, beside fewer faults. */
+  /** Returns the simplifications other than removing faults: shorter faults, less load and fewer members. */
   #simplerBy({ faults }: Schedule): ((one: Schedule) => Schedule)[] {
     return [
       ...faults.map((_, index) => (one: Schedule) => this.#withShorterFault(one, index)),
@@ -150,7 +169,10 @@ export class Shortening {
     return this.#plan.allows(simplest.faults, simplest.members) ? simplest : from;
   }
 
-  /** Everything that makes it simpler at once or, where that does not break the network, each that does. */
+  /**
+   * Applies all simplifications at once. If the failure then disappears, tries them one at a time and keeps those that
+   * preserve it.
+   */
   *#simplified(from: Schedule): Runs<Schedule> {
     if (yield* this.#breaks(this.#simplest(from), this.#ruleAfter(from))) return this.#simplest(from);
     let best = from;
@@ -170,8 +192,9 @@ export class Shortening {
   }
 
   /**
-   * The schedule itself if it breaks the network in each of the counted runs. Where it does not, or where there is no time to
-   * find out, its faults happen several times in a run: a few runs cannot tell "always" from "three times in four".
+   * Returns the schedule unchanged if it reproduces the failure in every sample run. Otherwise, or if there is no time
+   * to check, repeats its faults within a run, because a few runs cannot distinguish "always" from "three times in
+   * four".
    */
   *#surely(from: Schedule): Runs<Schedule> {
     if (from.repeat !== undefined || from.faults.length === 0) return from;
@@ -180,7 +203,7 @@ export class Shortening {
     const { broke, of } = this.#has(from);
     const often = this.#often(from, Math.max(2, Math.ceil(Math.log(missed) / Math.log(1 - broke / (of + 1)))));
     if (often === undefined) return from;
-    // These runs come before the search for other findings.
+    // These runs take priority over the search for other findings.
     this.#untilMs = Math.min(this.#plan.forMs, Math.max(this.#untilMs, this.#spentAfter(often, rules.again.runs)));
     return (yield* this.#breaks(often, rules.again)) ? often : from;
   }
@@ -199,7 +222,10 @@ export class Shortening {
     return repeat.times < 2 ? undefined : { ...others, faults, repeat, measureMs };
   }
 
-  /** Faults that begin soon after the run does, with the load and the repetitions of another schedule. */
+  /**
+   * Builds a schedule that moves the faults to the start of the run. The load and the repetitions are copied from
+   * `like`.
+   */
   #scheduleOf(faults: readonly TimedFault[], like?: Schedule): Schedule {
     const earlier = (faults[0]?.atMs ?? firstMs) - firstMs;
     const moved = faults.map((fault) => ({ ...fault, atMs: fault.atMs - earlier }));
@@ -208,7 +234,10 @@ export class Shortening {
     return { load: 1, ...like, faults: moved, measureMs };
   }
 
-  /** A shorter schedule must break the network as reliably as this one: each time, if this one does. */
+  /**
+   * Returns the rule for simplifications of a schedule, which must reproduce the failure as reliably as the schedule
+   * itself.
+   */
   #ruleAfter(schedule: Schedule): Rule {
     const { broke, of } = this.#has(schedule);
     return broke === of ? rules.always : rules.likely;
@@ -223,16 +252,17 @@ export class Shortening {
     }
   }
 
-  /** Makes one more run, unless the time is over or the last ones told nothing. */
+  /** Runs a schedule once more. Returns false if the time budget is used up or too many runs were inconclusive. */
   *#make(schedule: Schedule, untold = mostUntold): Runs<boolean> {
     if (this.#spentAfter(schedule, 1) > this.#untilMs || this.#has(schedule).untold >= untold) return false;
     this.#experience.add(schedule, yield schedule);
     const { broke, of } = this.#has(schedule);
-    this.#tell(broke > 0 && broke === of ? schedule : (this.#best ?? schedule)); // what is tried is shorter than the best
+    // The schedule being tried is always smaller than the best one so far.
+    this.#tell(broke > 0 && broke === of ? schedule : (this.#best ?? schedule));
     return true;
   }
 
-  /** Time that the search will have taken after more runs of a schedule. */
+  /** Estimates the total search time after additional runs of a schedule. */
   #spentAfter({ measureMs }: Schedule, runs: number): number {
     return this.#experience.spentMs + runs * (measureMs + this.#experience.besideLoadMs);
   }
@@ -259,7 +289,10 @@ export class Shortening {
   }
 }
 
-/** The same faults on fewer members; not where they name members that would be missing, or another part of all. */
+/**
+ * Returns the schedule for a smaller network. It is unchanged if a fault selects members by ordinal or by weight, which
+ * depend on the network size.
+ */
 function withFewerMembers(from: Schedule, members: number | undefined): Schedule {
   const isNamed = from.faults.some(({ choice }) => /"(ordinals|weight)"/.test(JSON.stringify(choice.fault)));
   return members === undefined || isNamed ? from : { ...from, members };

@@ -9,9 +9,9 @@ import { confidenceText, inconclusiveText, shareText, wordsOf } from "./text.ts"
 import { timeline } from "./timeline.ts";
 
 /**
- * The parts of a study's page that a search for faults has: what it found, and what it tried.
+ * Returns the report sections of a fault search: its findings, the faults that it tried, and its runs.
  *
- * @param summaries Of the runs that findings name, as far as they are still there
+ * @param summaries The summaries of the runs that the findings refer to, if these runs still exist
  */
 export function searchSections(
   record: StudyRecord,

@@ -3,14 +3,14 @@ import { readDocuments } from "../../schema/files/yaml-documents.ts";
 import type { Found } from "../../schema/study/record.ts";
 import { shareText, wordsOf } from "./text.ts";
 
-/** Sections that say nothing when they are empty. */
+/** The sections that are omitted if they are empty. */
 const optional = ["observe", "actions", "objectives"];
 
 /**
- * The experiment that shows a finding, as somebody would have written it.
+ * Returns an experiment file that reproduces a finding, formatted as a user would write it.
  *
  * @param source The experiment with the finding's faults, load and objective
- * @param study File of the search
+ * @param study The path of the study file
  */
 export function foundFile(source: string, { what, text, ...counted }: Omit<Found, "file">, study: string): string {
   const [document] = readDocuments(source, study);
@@ -22,6 +22,7 @@ export function foundFile(source: string, { what, text, ...counted }: Omit<Found
   }
   for (const field of ["prepareFor", "stopOnViolation"]) tree.delete(field);
   const lines = [`${wordsOf(what)} ${shareText(counted)}: ${text}.`, `Found by \`orrery study ${study}\`.`];
-  const own = String(document).replace(/^(#.*\n|\n)+/, ""); // what stood there was about other faults
+  // Remove the original header comment, which describes other faults.
+  const own = String(document).replace(/^(#.*\n|\n)+/, "");
   return `${lines.map((line) => `# ${line.replaceAll("\n", " ")}\n`).join("")}${own}`;
 }

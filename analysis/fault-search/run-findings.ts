@@ -13,9 +13,9 @@ import { isCountExceeded } from "../objectives.ts";
 import { meantText } from "../report/format.ts";
 import type { Analysis } from "../summary.ts";
 
-/** These checks invalidate single faults, not the whole run. */
+/** These checks invalidate individual faults, not the entire run. */
 const faultChecks = ["faults", "links"];
-/** A CPU shortage in this time before a crash may have caused the crash. */
+/** A CPU shortage within this time before a crash may have caused the crash. */
 const beforeCrashMs = 10_000;
 
 /** Derives the findings of a run from the results that decided its verdict, and lists what its faults did. */
@@ -24,7 +24,8 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">):
   const since = (atMs: number | null): number | null => (atMs === null ? null : Math.round(atMs - whole.measureFromMs));
   const isComplete = whole.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));
   const broken = [...violations(summary), ...crashes(summary, whole), ...(isComplete ? missed(summary) : [])];
-  // A missed objective that is not a finding, such as a crash on a busy machine, is no evidence for the network either.
+  // A missed objective that is not a finding, such as a crash on a busy machine, does not show that the network
+  // survived either.
   const isUnexplained = broken.length === 0 && summary.objectives.some(({ met }) => !met);
   const isValid = summary.reasons.every(({ check }) => faultChecks.includes(check));
   const notChecked = summary.properties?.filter(({ state }) => state === "not-checked").map(({ name }) => name) ?? [];
@@ -53,7 +54,10 @@ function isDecided({ state, waived, checker }: PropertyResult): boolean {
   );
 }
 
-/** Returns true if a validity check doubts a fault. The measurements of links are judged for all link faults together. */
+/**
+ * Returns true if a validity check could not verify a fault. Link measurements are evaluated for all link faults
+ * together.
+ */
 function isDoubted(fault: FaultEvidence, { checks }: Summary, { spec, conductor }: WholeRun): boolean {
   if (isOnLinks(fault) && checks.some(({ check, outcome }) => check === "links" && outcome === "failed")) return true;
   const found = new Findings();
@@ -69,7 +73,10 @@ export function violations({ checkers = [] }: Summary): Broken[] {
   return firsts.map(({ kind, at_ms, text }) => ({ what: kind, atMs: at_ms, text }));
 }
 
-/** Returns a finding if more members crashed with enough CPU than the experiment allows. */
+/**
+ * Returns a finding if there were more crashes than the experiment allows. Crashes during a CPU shortage are not
+ * counted.
+ */
 function crashes({ objectives }: Summary, whole: WholeRun): Broken[] {
   const exits = unexpectedExits(whole).filter(({ atMs }) => !wasShortOfCpu(whole, atMs - beforeCrashMs, atMs));
   const isExceeded = objectives.some(({ metric, max = Infinity }) => metric === "restarts" && exits.length > max);
@@ -78,7 +85,10 @@ function crashes({ objectives }: Summary, whole: WholeRun): Broken[] {
   return [{ what: "crash", atMs: Math.round(first.atMs - whole.measureFromMs), text: `${first.pod}: ${first.what}` }];
 }
 
-/** Lists the written objectives that a valid run missed. On a busy machine, only counts above their limit are findings. */
+/**
+ * Returns a finding for each user-defined objective that a valid run missed. On a busy machine, only counts above their
+ * limit are findings.
+ */
 function missed(summary: Summary): Broken[] {
   const { verdict, objectives, warnings } = summary;
   if (verdict !== "fail") return [];
@@ -90,7 +100,7 @@ function missed(summary: Summary): Broken[] {
     .map(({ metric, reason = "" }) => ({ what: fileName(metric), atMs: null, text: `${metric}: ${reason}` }));
 }
 
-/** `max(notes_to_copy)` becomes `max-notes-to-copy`. */
+/** Converts a metric into a file name. For example, `max(notes_to_copy)` becomes `max-notes-to-copy`. */
 export const fileName = (metric: string): string =>
   metric
     .toLowerCase()

@@ -3,48 +3,54 @@ import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultChoice, WrittenFault } from "../../schema/study/fault-choices.ts";
 import type { Settings } from "../../schema/study/record.ts";
 
-/** A fault's place in time by the one before it: as soon as that was over, while it lasted, or long after. */
+/**
+ * When a fault starts relative to the previous one: right after its recovery (`back`), while it is active (`during`),
+ * or much later (`later`).
+ */
 export const gaps = ["back", "during", "later"] as const;
 export type Gap = (typeof gaps)[number];
 
-/** A fault with its time; ms, after the measure phase began. */
+/** A fault with its start time, in milliseconds since the start of the measure phase. */
 export interface TimedFault {
   readonly choice: FaultChoice;
   readonly gap: Gap;
   readonly atMs: number;
-  /** There for faults that last. */
+  /** The duration. Present only for faults that have one. */
   readonly forMs?: number;
 }
 
 /** The faults of one run, and its load. */
 export interface Schedule {
-  /** In order of time. */
+  /** The faults in chronological order. */
   readonly faults: readonly TimedFault[];
   readonly measureMs: number;
-  /** Share of the experiment's load. */
+  /** The load, as a fraction of the experiment's load. */
   readonly load: number;
-  /** There where the network has fewer members than the experiment says. */
+  /** The member count. Present only if it is lower than in the experiment. */
   readonly members?: number;
-  /** All faults happen so often. */
+  /** Repeats the entire sequence of faults. */
   readonly repeat?: { readonly everyMs: number; readonly times: number };
 }
 
-/** The parts of an experiment that a search changes, beside its faults. */
+/** The parts of an experiment that a search changes, other than its faults. */
 export interface Frame {
-  /** The same in every run. */
+  /** The settings that are the same in every run. */
   readonly settings: Settings;
-  /** Returns the properties that a run with these faults waives; absent if it is always those of the experiment. */
+  /** Returns the properties that a run with these faults waives. Absent if the experiment's waivers always apply. */
   readonly waive?: (faults: readonly WrittenFault[]) => readonly string[];
-  /** Path of the field that says how much load there is, its number and its unit; absent where it is no single number. */
+  /** The path, amount and unit of the field that sets the load. Absent if the load is not a single number. */
   readonly load?: { readonly path: string; readonly amount: number; readonly unit: string };
-  /** The experiment with the fewest members that can be tried, and the path of the field for it; absent where it has no more. */
+  /**
+   * The smallest network that the search may use, and the path of its member count field. Absent if the network cannot
+   * be reduced.
+   */
   readonly smaller?: { readonly path: string; readonly members: number; readonly experiment: Experiment };
 }
 
-/** `4.2s`, as experiments have it. */
+/** Formats a duration as in an experiment file, such as `4.2s`. */
 export const seconds = (ms: number): string => `${Math.round(ms / 100) / 10}s`;
 
-/** A fault as an experiment has it. */
+/** Converts a fault into the form in which it is written in an experiment file. */
 export function writtenFault({ choice, atMs, forMs }: TimedFault, repeat?: Schedule["repeat"]): WrittenFault {
   const { kind, ...others } = choice.fault;
   return {
@@ -56,7 +62,7 @@ export function writtenFault({ choice, atMs, forMs }: TimedFault, repeat?: Sched
   };
 }
 
-/** The fields of the experiment for a schedule, each with its value in YAML. */
+/** Returns the experiment fields that implement a schedule, each with its value as YAML. */
 export function settingsOf({ faults, measureMs, load, members, repeat }: Schedule, frame: Frame): Settings {
   const { path, amount, unit } = frame.load ?? { path: "", amount: 0, unit: "" };
   return {
@@ -69,11 +75,11 @@ export function settingsOf({ faults, measureMs, load, members, repeat }: Schedul
   };
 }
 
-/** Tells schedules from each other; how long the run goes on after them follows from the faults. */
+/** Returns a key that identifies a schedule. The duration of the run is omitted, because it follows from the faults. */
 export const scheduleText = ({ faults, load, members, repeat }: Schedule): string =>
   JSON.stringify([faults.map((fault) => writtenFault(fault)), load, members, repeat?.times]);
 
-/** `kill leader at 4 s, pause leader at 9.2 s for 6 s; 3 times` */
+/** Describes the faults of a schedule, such as `kill leader at 4s, pause leader at 9.2s for 6s; 3 times`. */
 export function faultsText({ faults, repeat }: Pick<Schedule, "faults" | "repeat">): string {
   const told = faults.map(
     ({ choice, atMs, forMs }) =>

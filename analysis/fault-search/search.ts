@@ -5,14 +5,14 @@ import { type Finding, type Runs, Shortening } from "./minimize.ts";
 import type { Schedule } from "./schedule.ts";
 
 /**
- * A search for faults that a network does not survive. It follows from its plan and from the results of its runs alone: given the
- * same results again, it goes on where it was.
+ * A search for faults that a network does not survive. It depends only on its plan and on the results of its runs, so
+ * replaying the results resumes an interrupted search.
  */
 export class FaultSearch {
   readonly experience = new Experience();
-  /** By what broke; the newest state of each. */
+  /** The latest state of each finding, by kind of failure. */
   readonly findings = new Map<string, Finding>();
-  /** Findings that have had a search of their own. */
+  /** The findings whose minimization has started. */
   readonly #lookedFor = new Set<string>();
   readonly #plan: SearchPlan;
   readonly #steps: Runs<void>;
@@ -24,17 +24,18 @@ export class FaultSearch {
     this.#next = this.#steps.next();
   }
 
-  /** The faults of the next run; undefined when the search is over. */
+  /** The schedule of the next run, or undefined if the search is finished. */
   get next(): Schedule | undefined {
     return this.#next.done === true ? undefined : this.#next.value;
   }
 
-  /** Takes the result of the run that {@link next} asked for. */
+  /** Records the result of running the schedule in {@link next}. */
   add(made: Made): void {
     this.#next = this.#steps.next(made);
     for (const { run, schedule, seen } of this.experience.runs) {
       for (const { what, text } of seen.broken) {
-        if (this.findings.has(what)) continue; // the others are told before there is time to look for their cause
+        // New findings are recorded immediately, before their minimization starts.
+        if (this.findings.has(what)) continue;
         this.findings.set(what, { what, text, run, schedule, counted: this.experience.count(schedule, what) });
       }
     }
@@ -58,7 +59,7 @@ export class FaultSearch {
     }
   }
 
-  /** Something that broke and whose cause nobody has looked for, with the run of the fewest faults that showed it. */
+  /** Returns a finding that has not been minimized yet, with the run that triggered it with the fewest faults. */
   #open() {
     const [first] = this.experience.runs.flatMap(({ seen }) =>
       seen.broken.filter(({ what }) => !this.#lookedFor.has(what)),
@@ -71,7 +72,7 @@ export class FaultSearch {
   }
 }
 
-/** Numbers from 0 to 1 that look random; the same ones for the same seed. */
+/** Returns a deterministic generator of pseudorandom numbers from 0 to 1. */
 function randomFrom(seed: number): () => number {
   let count = 0;
   return () => {

@@ -1,13 +1,14 @@
 import type { Tried } from "./history.ts";
 import type { TimedFault } from "./schedule.ts";
 
-/** A fault on a member that the finding names counts as this much closer to the damage. */
+/** A fault on a member that the finding names is ranked as if it were this much closer in time to the failure. */
 const namedMemberMs = 5_000;
 
 /**
- * Lists the sequences of consecutive faults that may have caused a finding, the most likely first: the fault that is closest to
- * the damage with the one before it, then its wider surroundings, and then both halves of the run. The halves overlap, so that
- * every pair of consecutive faults is in one of them. Each sequence has at least two faults, and fewer than the run.
+ * Lists the sequences of consecutive faults that may have caused a finding, the most likely first: the fault closest to
+ * the failure with its predecessor, then a wider window around it, and then both halves of the run. The halves overlap,
+ * so that every pair of consecutive faults is in one of them. Each sequence has at least two faults, and fewer than the
+ * run.
  */
 export function suspects({ schedule, seen }: Tried, what: string): (readonly TimedFault[])[] {
   const { atMs: damageMs = null, text = "" } = seen.broken.find((broken) => broken.what === what) ?? {};
