@@ -17,15 +17,15 @@ const environmentSchema = z.object({
   ORRERY_DATA_DIR: z.string().min(1),
   ORRERY_RUN_KEY_FILE: z.string().min(1),
   ORRERY_NAMESPACE: z.string().min(1),
-  /** A {@link resizableSchema} as JSON; absent where the members of the network cannot change while it serves. */
+  /** A {@link resizableSchema} value as JSON. Unset if the network cannot be resized while it runs. */
   ORRERY_MEMBERS: z
     .string()
     .transform((text) => resizableSchema.parse(JSON.parse(text)))
     .optional(),
-  /** Default: all addresses. */
+  /** The address to listen on. The default is all addresses. */
   ORRERY_HTTP_HOST: z.string().min(1).optional(),
   ORRERY_HTTP_PORT: z.coerce.number().int().min(0).max(65_535).default(8070),
-  /** Outside a cluster only: an API server without TLS, and a file with its token. */
+  /** For use outside a cluster only: the URL of an API server without TLS, and a file that contains its token. */
   ORRERY_KUBERNETES_URL: z.url({ protocol: /^http$/ }).optional(),
   ORRERY_KUBERNETES_TOKEN_FILE: z.string().min(1).optional(),
 });
@@ -59,7 +59,7 @@ async function main(): Promise<void> {
     { fetch: app.fetch, port: environment.ORRERY_HTTP_PORT, ...(hostname && { hostname }) },
     ({ port }) => log("info", "the conductor is listening", { port, namespace }),
   );
-  // Everything that matters is on the volume at any moment, so there is nothing to finish.
+  // All state is already persisted on the volume, so the conductor can exit immediately.
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.once(signal, () => {
       log("info", "the conductor is stopping", { signal });

@@ -4,15 +4,15 @@ import { Agent, type Dispatcher, request, WebSocket } from "undici";
 
 export interface KubernetesAccess {
   readonly url: string;
-  /** Read before each request, since the token in it is replaced while the pod lives. */
+  /** The path of the token file. It is read before each request, because the kubelet rotates the token. */
   readonly tokenFile: string;
-  /** Absent for a server without TLS. */
+  /** The CA certificate. Undefined for a server without TLS. */
   readonly ca?: string;
 }
 
 const accountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/** The API server as seen by a pod with a service account. */
+/** Returns the API server URL and the credentials of the pod's service account. */
 export async function inCluster(environment: NodeJS.ProcessEnv): Promise<KubernetesAccess> {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = environment;
   if (host === undefined || port === undefined) {
@@ -29,18 +29,24 @@ export interface Answer {
 }
 
 const requestLimitMs = 10_000;
-/** A request that API Priority and Fairness rejects is repeated for this long. */
+/** How long to retry a request that API Priority and Fairness rejects. */
 const throttledLimitMs = 30_000;
 
 type Request = Omit<NonNullable<Parameters<typeof request>[1]>, "headers" | "signal"> & {
   readonly headers?: Readonly<Record<string, string>>;
 };
 
-/** HTTP requests to the API server. It repeats those that the server rejected without acting on them. */
+/**
+ * An HTTP client for the Kubernetes API server. It retries only requests that the server rejected without processing
+ * them.
+ */
 export class ApiServer {
   readonly #access: KubernetesAccess;
   readonly #calls: Agent;
-  /** Watches, logs and commands last long, so they must not occupy the few connections for calls. */
+  /**
+   * A separate connection pool for watches, logs and exec sessions, which are long-lived and would block ordinary
+   * requests.
+   */
   readonly #streams: Agent;
 
   constructor(access: KubernetesAccess) {
@@ -57,10 +63,10 @@ export class ApiServer {
   }
 
   /**
-   * Returns a response as it arrives.
+   * Sends a GET request and returns the response body as a stream.
    *
-   * @param quietMs The longest time without data; 0 for no limit
-   * @throws Error if the server refuses
+   * @param idleTimeoutMs The longest time without data, or 0 for no limit
+   * @throws Error if the server rejects the request
    */
   async stream(path: string, what: string, signal: AbortSignal, quietMs: number) {
     const { statusCode, body } = await this.#send(path, { dispatcher: this.#streams, bodyTimeout: quietMs }, signal);
@@ -68,7 +74,7 @@ export class ApiServer {
     return body.setEncoding("utf8");
   }
 
-  /** Opens the channels of a command in a container. */
+  /** Opens the WebSocket for an exec session in a container. */
   async socket(path: string): Promise<WebSocket> {
     const socket = new WebSocket(new URL(path, this.#access.url.replace(/^http/, "ws")), {
       protocols: ["v5.channel.k8s.io"],
@@ -83,7 +89,10 @@ export class ApiServer {
     await Promise.all([this.#calls.destroy(), this.#streams.destroy()]);
   }
 
-  /** Repeats a request after HTTP 429, and after HTTP 401 if the kubelet has replaced the token since. */
+  /**
+   * Sends a request. Retries after HTTP 429, and after HTTP 401 if the kubelet has rotated the token since the request
+   * was sent.
+   */
   async #send(path: string, options: Request, signal?: AbortSignal): Promise<Dispatcher.ResponseData<unknown>> {
     const endMs = performance.now() + throttledLimitMs;
     for (;;) {
@@ -106,7 +115,11 @@ export class ApiServer {
   }
 }
 
-/** @throws Error for a status that is no success */
+/**
+ * Parses the JSON body of a response.
+ *
+ * @throws Error if the status is 300 or higher
+ */
 export function json({ status, text }: Answer, what: string): unknown {
   if (status >= 300) {
     throw new Error(`the API server returned ${status} for ${what}: ${text.slice(0, 300)}`);

@@ -12,9 +12,12 @@ const finalAttempts = 3;
 
 export interface LogSource {
   readonly lines: (request: LogRequest, signal: AbortSignal) => AsyncIterable<LoggedLine>;
-  /** Returns the UID of the pod that has this name now. Logs are requested by name, which a replacement pod reuses. */
+  /**
+   * Returns the UID of the pod that currently has this name. Logs are requested by name, and a replacement pod reuses
+   * the name.
+   */
   readonly uidOf: (pod: string) => Promise<string | undefined>;
-  /** Pause before a request is repeated. */
+  /** The delay before a request is retried. */
   readonly pauseMs: number;
 }
 
@@ -28,15 +31,18 @@ export class ContainerLog {
   readonly #cursor = new LogCursor();
   /** A line without a newline. The next response may contain more of it. */
   #unterminated: LoggedLine | undefined;
-  /** Why the last attempt did not reach the end of the log; undefined if it did. */
+  /** Why the last attempt did not reach the end of the log. Undefined if it reached the end. */
   #failure: string | undefined = "the pod was gone before its log was requested";
-  /** How reading stopped, until a response proves that it continues at the same line. */
+  /** How the last stream stopped. Cleared when a later response shows that the log continues at the same line. */
   #interruption: "ended" | "broken" | undefined;
-  /** Number of times that a stream ended and another log file followed. Each restart of the container explains one. */
+  /**
+   * The number of times that a stream ended and a different log file followed. One change per container restart is
+   * expected.
+   */
   #fileChanges = 0;
   #hasGap = false;
 
-  /** @param fromMs Earlier lines are left out; ms since 1970 */
+  /** @param fromMs The time before which lines are ignored, in ms since the Unix epoch */
   constructor(record: PodRecord, container: string, fromMs: number, source: LogSource, keep: (line: LogLine) => void) {
     this.#record = record;
     this.#container = container;
@@ -45,12 +51,17 @@ export class ContainerLog {
     this.#keep = keep;
   }
 
-  /** Follows the log until the pod is gone or the signal aborts. @returns why lines may be missing; undefined if none are */
+  /**
+   * Follows the log until the pod is gone or the signal aborts.
+   *
+   * @returns the reason why lines may be missing, or undefined if the log is complete
+   */
   async follow(over: AbortSignal): Promise<string | undefined> {
     let isGone = false;
     while (!isGone && !over.aborted) {
       isGone = await this.#attempt(over);
-      if (!isGone) await sleep(this.#source.pauseMs, undefined, { signal: over }).catch(() => undefined); // the run is over
+      // The run has ended.
+      if (!isGone) await sleep(this.#source.pauseMs, undefined, { signal: over }).catch(() => undefined);
     }
     // An open stream may be stalled or behind. Only a response that ends proves that every line was read.
     const hasStarted = this.#hasStarted();
@@ -81,7 +92,8 @@ export class ContainerLog {
     try {
       if ((await this.#source.uidOf(pod)) !== uid) return true;
       const attempt = { isContinuous: this.#cursor.isAtStart };
-      // This fails unless the container has restarted. If it fails otherwise, the current log does not continue at the cursor.
+      // This request fails if the container has not restarted. Any other failure is detected later, because the current
+      // log then does not continue at the cursor.
       await this.#read("previous", attempt, AbortSignal.timeout(readLimitMs)).catch(() => undefined);
       await this.#read(following ? "follow" : "current", attempt, following ?? AbortSignal.timeout(readLimitMs));
       this.#failure = undefined;
@@ -113,7 +125,7 @@ export class ContainerLog {
       attempt.isContinuous = true;
       this.#interruption = undefined;
       if (!isNew) continue;
-      this.#hasGap ||= replay.isInconsistent && part !== "previous"; // the node's clock was set back
+      this.#hasGap ||= replay.isInconsistent && part !== "previous"; // The node's clock was set back.
       if (this.#unterminated?.at !== line.at) this.#flush();
       this.#unterminated = line;
       if (line.isUnterminated !== true) this.#flush();
@@ -139,7 +151,7 @@ export class ContainerLog {
     return this.#record.ends.filter(({ container }) => container === this.#container).length;
   }
 
-  /** A container that never started has no log. */
+  /** Returns whether the container has ever started. A container that never started has no log. */
   #hasStarted(): boolean {
     const { readyAtMs, containers } = this.#record;
     const hasImage = containers.some(({ name, digest }) => name === this.#container && digest !== null);

@@ -10,22 +10,25 @@ import { instantValues } from "./prometheus.ts";
 type AwaitedEvent = Exclude<NonNullable<PlannedFault["when"]>, BlockEvent>;
 
 export interface EventSources {
-  /** ms since 1970. */
+  /** Returns the current time in ms since the Unix epoch. */
   readonly now: () => number;
-  /** The last word of each driver. */
+  /** Returns the latest progress report of each worker. */
   readonly progress: () => readonly Progress[];
   readonly prometheusUrl: string | undefined;
 }
 
-/** Looks whether an event has happened: undefined when it has, otherwise why not. */
+/** Checks whether an event has happened. Returns undefined if it has, and otherwise the reason why it has not. */
 type Look = () => Promise<string | undefined>;
 
-/** Pauses between two looks; Prometheus has new values every few seconds only. */
+/** The polling intervals for in-process sources and for Prometheus, which has new values only every few seconds. */
 const pausesMs = { inside: 20, prometheus: 1_000 };
-/** Matching blocks the conductor, so a pattern gets this much time for this many lines. */
+/**
+ * The time limit for matching a pattern against one batch of log lines, and the batch size. Matching blocks the event
+ * loop.
+ */
 const matching = { limitMs: 2_000, lines: 200 };
 
-/** Tells faults when the event that they wait for has happened. */
+/** Waits for the events that trigger faults: a log line, a number of successful operations or a PromQL threshold. */
 export class EventWatch {
   readonly #sources: EventSources;
   readonly #listeners = new Set<(line: LogLine) => void>();
@@ -39,13 +42,13 @@ export class EventWatch {
   }
 
   /**
-   * Waits for an event from one moment on, until another, ms since 1970.
+   * Waits for an event between `fromMs` and `limitMs`, both in ms since the Unix epoch.
    *
-   * @returns the reason why there was none; undefined when there was
+   * @returns undefined if the event happened, and otherwise the reason why it did not
    */
   async until(event: AwaitedEvent, fromMs: number, limitMs: number, over: AbortSignal): Promise<string | undefined> {
     const { now } = this.#sources;
-    const pause = (ms: number) => sleep(ms, undefined, { signal: over }).catch(() => undefined); // the run is over
+    const pause = (ms: number) => sleep(ms, undefined, { signal: over }).catch(() => undefined); // The run has ended.
     const [look, end] = this.#lookFor(event, fromMs);
     try {
       await pause(Math.max(0, fromMs - now()));

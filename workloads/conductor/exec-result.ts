@@ -1,24 +1,24 @@
 import type { WebSocket } from "undici";
 import { z } from "zod";
 
-/** Result of a command in a container. */
+/** The result of running a command in a container. */
 export interface CommandEnd {
   readonly output: string;
-  /** Absent when it ended well, or when the connection broke off after it had started. */
+  /** Why the command failed. Undefined if it succeeded, or if the connection closed after the command had started. */
   readonly failure?: string;
 }
 
 export interface ExecOptions {
   readonly limitMs?: number;
-  /** Called with whatever the command prints, as it does. */
+  /** Called with each chunk of the command's output as it arrives. */
   readonly onOutput?: (text: string) => void;
 }
 
-/** Channels of the exec protocol: the first byte of each message. */
+/** The exec protocol channel that carries the exit status. The first byte of each message is its channel number. */
 const statusChannel = 3;
 const statusSchema = z.object({ status: z.string(), message: z.string().optional() });
 
-/** Waits for the end of a command whose channels a socket carries, as `kubectl exec` does. */
+/** Reads the output of an exec session from its WebSocket until the command ends, as `kubectl exec` does. */
 export function commandEnd(
   socket: WebSocket,
   { limitMs = 10_000, onOutput = () => undefined }: ExecOptions,

@@ -4,19 +4,28 @@ import type { BlockEvent } from "../../schema/faults/timing.ts";
 import type { Endpoint, FaultEvidence } from "../../schema/run/spec.ts";
 import type { FaultContext, FaultTimes } from "./faults/context.ts";
 
-/** Each member is polled at this interval, or less often if all members together would get more requests per second. */
+/** Each member is polled at this interval, or less often if the total request rate would exceed the maximum. */
 const polling = { intervalMs: 75, mostPerSecond: 100 };
-/** Polling starts this long before the measure phase, and roles are watched from about this long before a height. */
+/**
+ * Height polling starts this long before the measure phase. Role polling starts about this long before the awaited
+ * height.
+ */
 const leadMs = 2_000;
-/** A height that is first read more than this long after the measure phase starts is not the height at its start. */
+/**
+ * If the first height is read more than this long after the measure phase starts, it is not used as the starting
+ * height.
+ */
 const lateStartMs = 2_000;
 const checkMs = 10;
-/** No chain makes this many blocks between two polls. */
+/**
+ * A first height above this means that the chain did not start at 0, because no chain produces this many blocks between
+ * two polls.
+ */
 const largeFirstHeight = 1_000;
 
 type Save = FaultContext["save"];
 
-/** Follows the highest head of any member, for faults and actions that start at a block. */
+/** Tracks the highest block height of any member, for faults and actions that start at a block. */
 export class HeightWatch {
   /** Every increase of the height, oldest first. */
   readonly #heights: { readonly atMs: number; readonly height: number }[] = [];
@@ -26,7 +35,7 @@ export class HeightWatch {
   readonly #fromMs: number;
   #lastError = "no response";
 
-  /** @param fromMs Start of the measure phase, in ms since 1970 */
+  /** @param fromMs The start of the measure phase, in ms since the Unix epoch */
   constructor(
     head: (endpoint: Endpoint) => Promise<number>,
     endpoints: readonly Endpoint[],
@@ -37,7 +46,7 @@ export class HeightWatch {
     this.#now = now;
     this.#fromMs = fromMs;
     const intervalMs = Math.max(polling.intervalMs, (1000 * endpoints.length) / polling.mostPerSecond);
-    // Any member may be down, cut off or behind, so all are polled, each on its own and at evenly spread times.
+    // Any member may be down, partitioned or lagging, so all are polled independently at evenly staggered times.
     for (const [place, endpoint] of endpoints.entries()) {
       const firstMs = Math.max(0, fromMs - leadMs - now()) + (place * intervalMs) / endpoints.length;
       void this.#poll(() => head(endpoint), endpoint.pod, firstMs, intervalMs);
@@ -45,9 +54,10 @@ export class HeightWatch {
   }
 
   /**
-   * Returns the event that a fault waits for, and a `save` that adds the heights to its evidence.
+   * Returns the event that a fault waits for, and a `save` function that adds the heights to its evidence.
    *
-   * @param kept The stored evidence. After a restart of the conductor, it has the height that the fault was waiting for.
+   * @param stored The stored evidence. After a conductor restart, it contains the height that the fault was waiting
+   * for.
    */
   trigger(event: BlockEvent, limitMs: number, kept: FaultEvidence, save: Save) {
     let wanted = kept.height?.wanted;
@@ -95,7 +105,10 @@ export class HeightWatch {
     return `it was to start at height ${event.height}, but the chain was already at ${height} when the measure phase began`;
   }
 
-  /** A chain that has no block yet reports height 0, whatever the height of its first block will be. */
+  /**
+   * Returns the height just before the chain's first block. A chain without blocks reports 0 regardless of its initial
+   * height.
+   */
   async #heightBeforeFirstBlock(limitMs: number): Promise<number> {
     const first = () => this.#heights.find(({ height }) => height > 0)?.height ?? 0;
     await this.#until(() => first() > 0, limitMs);
@@ -126,6 +139,7 @@ export class HeightWatch {
   }
 
   async #pause(ms: number): Promise<void> {
-    await sleep(Math.max(0, ms), undefined, { signal: this.#signal }).catch(() => undefined); // only the signal rejects it
+    // The sleep rejects only when the signal aborts.
+    await sleep(Math.max(0, ms), undefined, { signal: this.#signal }).catch(() => undefined);
   }
 }

@@ -4,7 +4,7 @@ import type { PlannedUpgrade, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectorModule } from "../core/connector.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 
-/** Records which versions of the members cannot use the data any more, so that nobody deploys them on it. */
+/** Records which member versions can no longer use the stored data, so that they are not deployed on it again. */
 export class Outgrown {
   readonly #spec: RunSpec;
   readonly #kubernetes: Pick<Kubernetes, "configMapValue" | "changeConfigMap">;
@@ -20,13 +20,17 @@ export class Outgrown {
     this.#ask = ask;
   }
 
-  /** The format of a member's data; undefined where nobody knows. */
+  /** Returns the format version of a member's data, or undefined if it is unknown. */
   async formatOf(pod: string): Promise<number | undefined> {
     const endpoint = this.#spec.endpoints.find((one) => one.pod === pod);
     return endpoint && (await this.#ask?.(endpoint));
   }
 
-  /** @param formatBefore Format of the member's data before it was upgraded */
+  /**
+   * Marks the earlier versions as incompatible if the upgrade is one-way or has raised the data format version.
+   *
+   * @param formatBefore The format version of the member's data before the upgrade
+   */
   async note(upgrade: PlannedUpgrade, pod: string, formatBefore: number | undefined): Promise<void> {
     const { oneWay, version, before } = upgrade;
     const format = await this.formatOf(pod);

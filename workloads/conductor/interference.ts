@@ -3,13 +3,15 @@ import { podChanges } from "../../schema/results/pod-changes.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import type { RunState } from "./store.ts";
 
-/** Joins pods with the same text, because a failed node affects many at once. */
+/** Groups pods with the same message into one line, because a failed node affects many pods at once. */
 const grouped = (all: readonly { readonly pod: string; readonly what: string }[]): string[] =>
   [...Map.groupBy(all, ({ what }) => what)].map(
     ([what, same]) => `pod ${nameSome(same.map(({ pod }) => pod))}: ${what}`,
   );
 
-/** Returns the evictions and the pods without a node so far, with Kubernetes' reasons. */
+/**
+ * Returns a notice for each eviction so far and for each pod that cannot be scheduled, with the reason from Kubernetes.
+ */
 export const noticesOf = ({ pods }: Pick<RunState, "pods">): string[] =>
   grouped(
     pods.flatMap(({ pod, node, goneBecause, unschedulable }) => [
@@ -18,9 +20,12 @@ export const noticesOf = ({ pods }: Pick<RunState, "pods">): string[] =>
     ]),
   );
 
-/** Returns an outside change of the network that makes the run invalid, by the rules of the verdict. */
+/**
+ * Describes the first pod change from outside the experiment that makes the run invalid. The verdict applies the same
+ * rules.
+ */
 export function outsideChange(spec: RunSpec, { pods, faults, startAtMs }: RunState): string | undefined {
-  if (pods.length === 0) return undefined; // the pods have not been listed yet
+  if (pods.length === 0) return undefined; // The pods have not been listed yet.
   const changes = podChanges({ spec, conductor: { members: { pods }, faults, startAtMs } });
   return grouped(changes.filter(({ by }) => by === "others"))[0];
 }

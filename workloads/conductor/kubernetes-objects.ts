@@ -1,40 +1,40 @@
 import { z } from "zod";
 import { type PodObject, podSchema } from "./pod.ts";
 
-/** A pod with a place in the cluster's network. */
+/** A pod that is scheduled on a node and has an IP address. */
 export interface PlacedPod {
   readonly name: string;
   readonly uid: string;
   readonly node: string;
   readonly address: string;
-  /** It is being deleted. */
+  /** Whether the pod is being deleted. */
   readonly isLeaving: boolean;
 }
 
-/** A pod that was changed or, as it last was, deleted. */
+/** A pod that was changed or deleted. For a deleted pod, `pod` is its last state. */
 export interface PodChange {
   readonly pod: PodObject;
   readonly isDeleted: boolean;
 }
 
-/** Labels of objects that are meant; undefined for any value. */
+/** A label selector. An undefined value matches any value of that label. */
 export type Labels = Readonly<Record<string, string | undefined>>;
 
-/** A resource by which Chaos Mesh changes links, as far as the conductor follows it. */
+/** The parts of a Chaos Mesh NetworkChaos status that the conductor reads. */
 export interface NetworkChaosState {
-  /** It is in force at all pods it names. */
+  /** Whether the fault is active on all selected pods. */
   readonly isInjected: boolean;
-  /** The last failure; undefined when there was none. */
+  /** The last failure message, if any. */
   readonly failure: string | undefined;
 }
 
-/** Number of pods that a StatefulSet is to have, and the version of the object that says so. */
+/** The desired replica count of a StatefulSet, and the resource version that it was read from. */
 export interface Scale {
   readonly replicas: number;
   readonly version: string;
 }
 
-/** Address of a node's kubelet. */
+/** The address of a node's kubelet. */
 export interface Kubelet {
   readonly node: string;
   /** `host:port`. */
@@ -73,7 +73,7 @@ const networkChaosSchema = z.object({
 export const networkChaosListSchema = z.object({ items: z.array(networkChaosSchema) });
 export const scaleSchema = z.object({
   metadata: z.object({ resourceVersion: z.string() }),
-  spec: z.object({ replicas: z.int().default(0) }), // the API server leaves a 0 out
+  spec: z.object({ replicas: z.int().default(0) }), // The API server omits the field if it is 0.
 });
 /** The parts of a StatefulSet that upgrades read. */
 export const statefulSetSchema = z.object({
@@ -91,19 +91,21 @@ export const configMapSchema = z.object({ data: z.record(z.string(), z.string())
 export interface LogRequest {
   readonly pod: string;
   readonly container: string;
-  /** ms since 1970. The API server rounds it down to a second. */
+  /** The start time, in ms since the Unix epoch. The API server rounds it down to a second. */
   readonly fromMs: number;
-  /** The log before the last restart, the current log as it is now, or the current log until the container ends. */
+  /**
+   * Which log to read: the log before the last restart, a snapshot of the current log, or a stream of the current log.
+   */
   readonly part: "previous" | "current" | "follow";
 }
 
-/** A line of a container, with its time as the kubelet writes it: texts that sort by time. */
+/** A line of a container log. `at` is the kubelet's timestamp, a string that sorts chronologically. */
 export interface LoggedLine {
   readonly at: string;
   readonly text: string;
-  /** The response ended before a newline. */
+  /** True if the response ended before the line's newline. */
   readonly isUnterminated?: boolean;
 }
 
-/** A claim on a volume. */
+/** A PersistentVolumeClaim. */
 export const claimSchema = z.object({ metadata: z.object({ name: z.string(), uid: z.string() }) });

@@ -27,12 +27,12 @@ import { type ContainerCpu, type Pod, type PodObject, podOf, podSchema } from ".
 import { linesOf, loggedLines } from "./response-lines.ts";
 
 const networkChaosApi = "chaos-mesh.org/v1alpha1";
-/** A watch without events for this long is started again, in case its connection is dead. */
+/** A watch that has no events for this long is restarted, in case its connection is dead. */
 const quietWatchMs = 300_000;
 
 /**
- * The few calls of the Kubernetes API that the conductor makes, on plain HTTP: the official client would more than
- * double the image and the memory of a process that is given 192 MiB.
+ * A minimal Kubernetes API client for the conductor. The official client would more than double the image size and the
+ * memory use of a process that is limited to 192 MiB.
  */
 export class Kubernetes {
   readonly #server: ApiServer;
@@ -41,7 +41,7 @@ export class Kubernetes {
     this.#server = new ApiServer(access);
   }
 
-  /** A pod by name, or undefined when there is none. */
+  /** Returns a pod, or undefined if it does not exist. */
   async pod(namespace: string, name: string): Promise<Pod | undefined> {
     const answer = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods/${name}`);
     if (answer.status === 404) {
@@ -51,9 +51,9 @@ export class Kubernetes {
   }
 
   /**
-   * Waits until a pod is gone.
+   * Waits until a pod is deleted.
    *
-   * @returns the last state it was seen in; the kubelet has then told how its containers ended
+   * @returns the pod's last observed state, which includes how its containers terminated
    */
   async lastState(namespace: string, { name, uid }: Pod, signal: AbortSignal): Promise<Pod | undefined> {
     let last: Pod | undefined;
@@ -63,7 +63,7 @@ export class Kubernetes {
         { fieldSelector: `metadata.name=${name}` },
         signal,
       )) {
-        if (type === "ERROR") break; // the server ends a watch that it cannot keep up with
+        if (type === "ERROR") break; // The server ends a watch that falls too far behind.
         const pod = podOf(podSchema.parse(object));
         if (pod.uid === uid) last = pod;
         if (pod.uid === uid && type === "DELETED") return last;
@@ -72,17 +72,22 @@ export class Kubernetes {
     return last;
   }
 
-  /** All pods of a namespace, and the version of that state, from which {@link podChanges} goes on. */
+  /**
+   * Lists all pods of a namespace. Pass the returned resource version to {@link podChanges} to watch from this state.
+   */
   async pods(namespace: string): Promise<{ readonly pods: readonly PodObject[]; readonly version: string }> {
     const answer = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods`);
     const { metadata, items } = podListSchema.and(versionedSchema).parse(json(answer, `the pods of ${namespace}`));
     return { pods: items, version: metadata.resourceVersion };
   }
 
-  /** Pods that change after a version, until the server ends the connection, as it does every few minutes. */
+  /**
+   * Yields the pod changes after a resource version until the server closes the connection, which it does every few
+   * minutes.
+   */
   async *podChanges(namespace: string, version: string, signal: AbortSignal): AsyncGenerator<PodChange> {
     for await (const { type, object } of this.#watchPods(namespace, { resourceVersion: version }, signal)) {
-      if (type === "ERROR") return; // the server cannot keep up, or the version is too old
+      if (type === "ERROR") return; // The watch fell behind, or the resource version is too old.
       yield { pod: podSchema.parse(object), isDeleted: type === "DELETED" };
     }
   }
@@ -90,7 +95,7 @@ export class Kubernetes {
   /**
    * Yields the lines of a container in the order of its log file.
    *
-   * @throws Error when there is no such container, or the kubelet cannot read its log
+   * @throws Error if the container does not exist, or the kubelet cannot read its log
    */
   async *logLines(
     namespace: string,
@@ -121,11 +126,11 @@ export class Kubernetes {
   }
 
   /**
-   * Deletes exactly this pod, with the shortest grace period that has the API server wait for the kubelet: the pod's
-   * replacement is made when all its processes have ended and its volumes are free. Without a grace period both could run
-   * at once.
+   * Deletes the pod with this UID, using the shortest grace period that makes the API server wait for the kubelet. The
+   * replacement is then created only after all processes have exited and the volumes are free. With no grace period,
+   * both pods could run at once.
    *
-   * @returns false when it is not there any more, or another pod has its name
+   * @returns false if the pod no longer exists, or a different pod has its name
    */
   async delete(namespace: string, { name, uid }: Pod): Promise<boolean> {
     const answer = await this.#call("DELETE", `/api/v1/namespaces/${namespace}/pods/${name}`, {
@@ -141,7 +146,7 @@ export class Kubernetes {
     return true;
   }
 
-  /** UIDs of claims by name; those that are not there are left out. */
+  /** Returns the UIDs of PersistentVolumeClaims by name. Claims that do not exist are omitted. */
   async claims(namespace: string, names: readonly string[]): Promise<ReadonlyMap<string, string>> {
     const answers = await Promise.all(names.map((name) => this.#call("GET", claimPath(namespace, name))));
     const found = answers.filter(({ status }) => status !== 404);
@@ -150,15 +155,15 @@ export class Kubernetes {
     );
   }
 
-  /** Deletes a claim, which goes once no pod uses it, and its data with it. */
+  /** Deletes a PersistentVolumeClaim. Kubernetes removes the claim and its data once no pod uses it. */
   async deleteClaim(namespace: string, name: string): Promise<void> {
     json(await this.#call("DELETE", claimPath(namespace, name)), `deleting the claim ${name}`);
   }
 
   /**
-   * Changes the CPU of a pod's containers while they run; the kubelet applies it a moment later.
+   * Changes the CPU requests and limits of running containers. The kubelet applies the change shortly afterwards.
    *
-   * @throws Error with the API server's reason when it refuses
+   * @throws Error if the API server rejects the change
    */
   async resize(namespace: string, pod: string, cpu: readonly ContainerCpu[]): Promise<void> {
     const bounds = (value: number | null) => (value === null ? {} : { cpu: formatCpu(value) });
@@ -171,10 +176,10 @@ export class Kubernetes {
   }
 
   /**
-   * Runs a command in a container, as `kubectl exec` does, and waits for its end.
+   * Runs a command in a container, like `kubectl exec`, and waits until it exits.
    *
-   * @returns what it printed, and why it failed if it did; a connection that breaks off is an end, since the command
-   *   may have killed the container it ran in
+   * @returns the output, and the reason if the command failed. A closed connection counts as a normal exit, because the
+   * command may have killed its own container.
    */
   async exec(
     namespace: string,
@@ -188,13 +193,13 @@ export class Kubernetes {
     return await commandEnd(socket, options);
   }
 
-  /** One value of a ConfigMap, or undefined when there is none. */
+  /** Returns one value of a ConfigMap, or undefined if the ConfigMap or the key does not exist. */
   async configMapValue(namespace: string, name: string, key: string): Promise<string | undefined> {
     const answer = await this.#call("GET", `/api/v1/namespaces/${namespace}/configmaps/${name}`);
     return answer.status === 404 ? undefined : configMapSchema.parse(json(answer, `ConfigMap ${name}`)).data?.[key];
   }
 
-  /** Changes values of a ConfigMap; null removes one. */
+  /** Updates values of a ConfigMap. A null value removes its key. */
   async changeConfigMap(namespace: string, name: string, data: Readonly<Record<string, string | null>>): Promise<void> {
     const path = `/api/v1/namespaces/${namespace}/configmaps/${name}`;
     json(await this.#call("PATCH", path, { data }, mergePatch), `changing ConfigMap ${name}`);
@@ -205,29 +210,32 @@ export class Kubernetes {
     return answer.status !== 404 && json(answer, `Secret ${name}`) !== undefined;
   }
 
-  /** Creates or changes a Secret; the values are in base64. Unlike a POST, a Role can allow this request for single names. */
+  /**
+   * Creates or updates a Secret with base64-encoded values. It uses PATCH because a Role can restrict PATCH, but not
+   * POST, by name.
+   */
   async applySecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void> {
     const path = `/api/v1/namespaces/${namespace}/secrets/${name}?fieldManager=orrery&force=true`;
     const body = { apiVersion: "v1", kind: "Secret", metadata: { name }, data };
     json(await this.#call("PATCH", path, body, "application/apply-patch+yaml"), `writing Secret ${name}`);
   }
 
-  /** A StatefulSet, with the template that pods from its partition on have. */
+  /** Returns a StatefulSet. Its template applies to the pods at or above its partition. */
   async statefulSet(namespace: string, name: string): Promise<StatefulSet> {
     const answer = await this.#call("GET", setPath(namespace, name));
     return statefulSetSchema.parse(json(answer, `StatefulSet ${name}`));
   }
 
   /**
-   * Changes a StatefulSet. It is done in the name of Pulumi's plugin, which takes over what has that name when it next changes
-   * the object: so nothing of it outlasts an update.
+   * Patches a StatefulSet as Pulumi's field manager. Pulumi then owns the changed fields and reverts them when it next
+   * updates the object.
    */
   async changeStatefulSet(namespace: string, name: string, changes: object): Promise<void> {
     const path = `${setPath(namespace, name)}?fieldManager=pulumi-kubernetes`;
     json(await this.#call("PATCH", path, changes, strategicMerge), `changing StatefulSet ${name}`);
   }
 
-  /** Number of pods that a StatefulSet is to have, or undefined when there is no such set. */
+  /** Returns the scale of a StatefulSet, or undefined if the StatefulSet does not exist. */
   async scale(namespace: string, set: string): Promise<Scale | undefined> {
     const answer = await this.#call("GET", scalePath(namespace, set));
     if (answer.status === 404) return undefined;
@@ -235,16 +243,20 @@ export class Kubernetes {
     return { replicas: spec.replicas, version: metadata.resourceVersion };
   }
 
-  /** @param version The StatefulSet as it was looked at; if somebody has changed it since, it is left as it is. */
+  /**
+   * Scales a StatefulSet.
+   *
+   * @param version The resource version that was read. The request fails if the StatefulSet has changed since then.
+   */
   async setScale(namespace: string, set: string, { replicas, version }: Scale): Promise<void> {
     const body = { metadata: { resourceVersion: version }, spec: { replicas } };
     json(await this.#call("PATCH", scalePath(namespace, set), body, mergePatch), `scaling StatefulSet ${set}`);
   }
 
   /**
-   * Makes a resource of Chaos Mesh.
+   * Creates a Chaos Mesh NetworkChaos resource.
    *
-   * @throws Error with the API server's reason when it refuses
+   * @throws Error if the API server rejects it
    */
   async createNetworkChaos(namespace: string, { metadata, spec }: Readonly<Record<"metadata" | "spec", object>>) {
     const body = { apiVersion: networkChaosApi, kind: "NetworkChaos", metadata, spec };
@@ -252,7 +264,7 @@ export class Kubernetes {
     json(await this.#call("POST", path, body), "making a NetworkChaos");
   }
 
-  /** Resources of Chaos Mesh with these labels, those included that it still undoes. */
+  /** Lists the NetworkChaos resources with these labels, including deleted ones that Chaos Mesh is still reverting. */
   async networkChaos(namespace: string, labels: Labels): Promise<NetworkChaosState[]> {
     const path = `/apis/${networkChaosApi}/namespaces/${namespace}/networkchaos?${selecting(labels)}`;
     const { items } = networkChaosListSchema.parse(json(await this.#call("GET", path), "the list of NetworkChaos"));
@@ -264,13 +276,15 @@ export class Kubernetes {
     }));
   }
 
-  /** Deletes resources of Chaos Mesh; they are gone once it has undone what they did. */
+  /**
+   * Deletes the NetworkChaos resources with these labels. They disappear once Chaos Mesh has reverted their effects.
+   */
   async deleteNetworkChaos(namespace: string, labels: Labels): Promise<void> {
     const path = `/apis/${networkChaosApi}/namespaces/${namespace}/networkchaos?${selecting(labels)}`;
     json(await this.#call("DELETE", path), "deleting NetworkChaos");
   }
 
-  /** Every node with the address of its kubelet; a node without an internal address is left out. */
+  /** Returns the kubelet address of every node. Nodes without an internal IP address are omitted. */
   async kubelets(): Promise<Kubelet[]> {
     const answer = await this.#call("GET", "/api/v1/nodes");
     return nodeListSchema.parse(json(answer, "the list of nodes")).items.flatMap(({ metadata, status }) => {
@@ -281,7 +295,7 @@ export class Kubernetes {
     });
   }
 
-  /** The zone of each node that has one. */
+  /** Returns the zone of each node that has a zone label. */
   async zones(): Promise<ReadonlyMap<string, string>> {
     const { items } = nodeListSchema.parse(json(await this.#call("GET", "/api/v1/nodes"), "the list of nodes"));
     const zones = items.map(({ metadata: { name, labels } }) => [name, labels?.[zoneLabel]] as const);
@@ -297,7 +311,7 @@ export class Kubernetes {
   }
 }
 
-/** The part of a query that selects objects by their labels. */
+/** Returns the `labelSelector` query parameter for these labels. */
 function selecting(labels: Labels): URLSearchParams {
   const terms = Object.entries(labels).map(([name, value]) => (value === undefined ? name : `${name}=${value}`));
   return new URLSearchParams({ labelSelector: terms.join(",") });
@@ -310,5 +324,5 @@ const setPath = (namespace: string, set: string): string => `/apis/apps/v1/names
 const scalePath = (namespace: string, set: string): string => `${setPath(namespace, set)}/scale`;
 
 const mergePatch = "application/merge-patch+json";
-/** Lists of containers are merged by name. */
+/** A strategic merge patch merges container lists by name. */
 const strategicMerge = "application/strategic-merge-patch+json";

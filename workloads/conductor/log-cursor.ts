@@ -1,17 +1,17 @@
 import type { LoggedLine } from "./kubernetes-objects.ts";
 
-/** Standard output and standard error are stamped separately, so a line can be older than the line before it by up to this much. */
+/** Stdout and stderr are timestamped separately, so a line can be up to this much older than the line before it. */
 const disorderMs = 5_000;
 /** Lines with the same timestamp are close together in a log, so only the latest timestamps are counted. */
 const countedTimestamps = 256;
 
-/** One response of the API server, which starts with lines that earlier responses delivered. */
+/** Tracks one log response of the API server, which starts with lines that earlier responses already delivered. */
 export interface Replay {
   /** Returns false for a line that an earlier response delivered. */
   isNew(line: LoggedLine): boolean;
-  /** The response contains the last delivered line, so it continues the log without a gap. */
+  /** Whether the response contains the last delivered line, and so continues the log without a gap. */
   readonly isContinuous: boolean;
-  /** The response has old lines, but not the last delivered line. */
+  /** Whether the response contains old lines but not the last delivered line. */
   readonly isInconsistent: boolean;
 }
 
@@ -30,7 +30,10 @@ export class LogCursor {
     return this.#last === undefined;
   }
 
-  /** The time from which a response has to start to contain the last line and all later lines, in ms since 1970. */
+  /**
+   * The time at which a response must start to contain the last delivered line and all later lines, in ms since the
+   * Unix epoch.
+   */
   get resumeAtMs(): number {
     return this.#last === undefined ? 0 : Date.parse(this.#last.at) - disorderMs;
   }
@@ -50,7 +53,7 @@ export class LogCursor {
     let hasSkipped = false;
     return {
       isNew({ at }) {
-        isCaughtUp ||= at > newest; // the response is from another log file
+        isCaughtUp ||= at > newest; // The response is from a different log file.
         if (isCaughtUp) return true;
         if (at === last?.at) remaining -= 1;
         isCaughtUp = remaining === 0;

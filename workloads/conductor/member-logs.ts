@@ -9,15 +9,18 @@ import { ContainerLog, type LogSource } from "./container-log.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { RunStore } from "./store.ts";
 
-/** Pause before new pods are looked for, and before a log is requested again. */
+/** The interval for checking for new pods, and the delay before a log request is retried. */
 const pauseMs = 500;
-/** Lines are collected for this many pauses after the load, because a member may report its last operations late. */
+/**
+ * The number of poll intervals for which lines are still collected after the load, because a member may log its last
+ * operations late.
+ */
 const finalPauses = 4;
 
 export interface MemberLogsDependencies extends LogSource {
-  /** The network's pods so far; it grows. */
+  /** The records of the network's pods. The array grows during the run. */
   readonly pods: readonly PodRecord[];
-  /** File that the lines are added to, one JSON text each. */
+  /** The path of the JSON Lines file that log lines are appended to. */
   readonly file: string;
   readonly limitBytes: number;
   readonly notice: (line: LogLine) => void;
@@ -26,14 +29,14 @@ export interface MemberLogsDependencies extends LogSource {
 interface Following {
   readonly kubernetes: Pick<Kubernetes, "logLines" | "pod">;
   readonly now: () => number;
-  /** Is told of each line. */
+  /** Called with each log line. */
   readonly notice: (line: LogLine) => void;
 }
 
 /**
- * Follows the members of a run whose lines are to be kept.
+ * Starts collecting member logs if the run is configured to store them.
  *
- * @returns a function that ends this, and tells how it went; undefined for other runs
+ * @returns a function that stops the collection and returns its result, or undefined if the run stores no logs
  */
 export function followMembers(
   { logs, pods: { namespace } }: RunSpec,
@@ -48,7 +51,7 @@ export function followMembers(
     const uidOf = async (name: string) => (await kubernetes.pod(namespace, name))?.uid;
     return new MemberLogs(fromMs, { file, limitBytes: logs.limitBytes, pods, lines, uidOf, pauseMs, notice });
   });
-  following.catch(() => undefined); // told in the end
+  following.catch(() => undefined); // The returned function reports the error.
   return async () => {
     try {
       const problem = await (await following).end();
@@ -60,7 +63,7 @@ export function followMembers(
   };
 }
 
-/** Keeps what the containers of a network write while a run lasts, those included that are killed. */
+/** Stores the logs of the network's containers during a run, including the logs of containers that are killed. */
 export class MemberLogs {
   readonly #dependencies: MemberLogsDependencies;
   readonly #output: WriteStream;
@@ -70,7 +73,7 @@ export class MemberLogs {
   #bytes: number;
   #problem: string | undefined;
 
-  /** @param fromMs Earlier lines are left out; ms since 1970 */
+  /** @param fromMs The time before which lines are ignored, in ms since the Unix epoch */
   constructor(fromMs: number, dependencies: MemberLogsDependencies) {
     this.#dependencies = dependencies;
     const earlier = statSync(dependencies.file, { throwIfNoEntry: false });
@@ -82,7 +85,11 @@ export class MemberLogs {
     this.#watching = this.#watch(fromMs);
   }
 
-  /** Waits for the last lines. @returns the reason why some may be missing; undefined when none are */
+  /**
+   * Waits for the last lines and closes the file.
+   *
+   * @returns the reason why lines may be missing, or undefined if the logs are complete
+   */
   async end(): Promise<string | undefined> {
     await sleep(finalPauses * this.#dependencies.pauseMs);
     this.#over.abort();
@@ -102,7 +109,7 @@ export class MemberLogs {
         }
       }
       if (signal.aborted) return;
-      await sleep(this.#dependencies.pauseMs, undefined, { signal }).catch(() => undefined); // the run is over
+      await sleep(this.#dependencies.pauseMs, undefined, { signal }).catch(() => undefined); // The run has ended.
     }
   }
 

@@ -9,10 +9,13 @@ import type { Scale } from "./kubernetes-objects.ts";
 import { Refused } from "./request-error.ts";
 import { lacksPods, nextStep } from "./resize-step.ts";
 
-/** The scale is looked at so often while nothing changes, and while something does. */
+/** The intervals for polling the scale when the membership is stable and while it changes. */
 const idlePollMs = 1_000;
 const busyPollMs = 200;
-/** Members that are left agree to go on alone within this time, an election included, or cannot. */
+/**
+ * The time allowed for the remaining members to agree to continue without those that lost their pods, including an
+ * election.
+ */
 const agreementMs = 5_000;
 
 export interface MembersDependencies {
@@ -21,33 +24,34 @@ export interface MembersDependencies {
   readonly connector: (system: string) => Promise<Pick<ConnectorModule, "group" | "resize">>;
 }
 
-/** The desired number of members while the number of pods is another one. */
+/** A pending resize: the desired number of members while it differs from the number of pods. */
 interface Note {
   readonly pods: number;
   readonly desired: number;
 }
 
-/** Key of the record that has it, as `5 to 3`. */
+/** The ConfigMap key that stores the pending resize, in the form `5 to 3`. */
 const noteKey = "WISHED";
 
 /**
- * Brings the members of a network to the desired number, and its pods with them.
+ * Reconciles the membership of a network, and its pods, with the desired number of members.
  *
- * The scale of the StatefulSet is the desired number, whoever set it: this interface, `kubectl scale` or `pulumi up`.
- * While members leave there are more pods than that, and the record has the desired number, for a restarted conductor.
+ * The desired number is the scale of the StatefulSet, whether it was set through this class, `kubectl scale` or `pulumi
+ * up`. While members leave, there are more pods than desired, so a ConfigMap stores the desired number in case the
+ * conductor restarts.
  */
 export class Members {
   readonly #network: Resizable;
   readonly #dependencies: MembersDependencies;
-  /** The scale under which there was nothing left to do. */
+  /** The scale at which reconciliation last had nothing to do. */
   #settledAt: number | undefined;
   #recorded: Group["record"] = {};
-  /** Undefined until it was looked up; this is the only writer. */
+  /** The cached pending resize, undefined until first read. Only this class writes it, so the cache stays valid. */
   #note: Note | null | undefined;
-  /** Why the desired number cannot be reached, until there is another; and why the last look at the members failed. */
+  /** Why the current desired number is not possible, and why the last reconciliation step failed. */
   #refused: string | null = null;
   #trouble: string | null = null;
-  /** Since when members have lacked their pods. */
+  /** The time since which some members have had no pod. */
   #lacksSinceMs: number | undefined;
   #poke = Promise.withResolvers<void>();
 
@@ -56,7 +60,7 @@ export class Members {
     this.#dependencies = dependencies;
   }
 
-  /** Watches over the number of members for as long as the conductor lives. */
+  /** Runs the reconciliation loop for the lifetime of the conductor. */
   async watch(): Promise<never> {
     for (;;) {
       let isBusy = true;
@@ -81,9 +85,9 @@ export class Members {
   }
 
   /**
-   * Wishes for so many members. Once this returns, it will be done whatever becomes of the conductor.
+   * Requests a number of members. Once this returns, the request is persisted and survives a conductor restart.
    *
-   * @throws Refused when it cannot be done, or not now
+   * @throws RequestError if the change is not possible, or not possible now
    */
   async resize(replicas: number): Promise<void> {
     this.#check(replicas);
@@ -106,7 +110,7 @@ export class Members {
     this.#poke.resolve();
   }
 
-  /** @returns whether something is under way */
+  /** Performs one reconciliation step. Returns whether a change is still in progress. */
   async #step(): Promise<boolean> {
     const scale = await this.#dependencies.kubernetes.scale(this.#dependencies.namespace, this.#network.set);
     if (scale === undefined || (scale.replicas === this.#settledAt && this.#note === null)) return false;
@@ -120,7 +124,7 @@ export class Members {
     const group = await this.#group();
     if (group === undefined) return true;
     const note = await this.#noted();
-    if (note !== null && note.pods !== scale.replicas) await this.#keep(null); // others have changed the scale since
+    if (note !== null && note.pods !== scale.replicas) await this.#keep(null); // The scale was changed externally.
     const desired = this.#possible(this.#note?.desired ?? scale.replicas, group);
     const nowMs = performance.now();
     this.#lacksSinceMs = lacksPods(group, scale.replicas) ? (this.#lacksSinceMs ?? nowMs) : undefined;
@@ -145,11 +149,11 @@ export class Members {
     return step.do !== "nothing";
   }
 
-  /** The desired number if it is possible; otherwise the present one, with the reason in the log. */
+  /** Returns the desired number if it is allowed. Otherwise logs the reason and returns the current number. */
   #possible(desired: number, group: Group): number {
     try {
       this.#check(desired);
-      this.#settledAt = undefined; // after a change of mind there is something left to undo
+      this.#settledAt = undefined; // If the request was reverted, its earlier steps must be undone.
       this.#refused = null;
       return desired;
     } catch (error) {
@@ -164,7 +168,10 @@ export class Members {
     log("info", "the members have agreed to the membership change", { from: members.length, to: replicas });
   }
 
-  /** Sets the scale, and records the desired number where it differs. A crash in between changes neither. */
+  /**
+   * Sets the scale, and stores the desired number if it differs. The order of the writes makes a crash between them
+   * harmless.
+   */
   async #setScale(scale: Scale, replicas: number, desired: number): Promise<void> {
     const { namespace, kubernetes } = this.#dependencies;
     const note = replicas === desired ? null : { pods: replicas, desired };
@@ -192,7 +199,9 @@ export class Members {
     return this.#note;
   }
 
-  /** Number of pods, and the desired number of members; the note may change while the scale is asked for. */
+  /**
+   * Returns the scale and the desired number of members. The pending resize may change while the scale is being read.
+   */
   async #pods(): Promise<{ readonly scale: Scale; readonly desired: number }> {
     const { namespace, kubernetes } = this.#dependencies;
     const before = await this.#noted();

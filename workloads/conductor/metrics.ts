@@ -14,7 +14,10 @@ const ofWorkers: readonly [name: string, type: string, help: string, of: (progre
   ["latency_p99_seconds", "gauge", "p99 latency of the last second.", ({ p99Ms }) => seconds(p99Ms)],
 ];
 
-/** The conductor's state in the Prometheus text format. Run ids, the only label values from outside, need no escapes. */
+/**
+ * Returns the conductor's state in the Prometheus text format. Run IDs, the only external label values, need no
+ * escaping.
+ */
 export function metricsText(runs: readonly Run[]): string {
   const statuses = runs.map((run) => run.status());
   const states = [...Map.groupBy(statuses, ({ state }) => state)];

@@ -3,7 +3,7 @@ import type { PlannedMemberFault, RunSpec } from "../../../schema/run/spec.ts";
 import { AgentDirectory } from "../network/agent-directory.ts";
 import type { Pod } from "../pod.ts";
 
-/** A fault as an agent takes it; nodes/fault-agent/README.md has the protocol. */
+/** A fault in the format that a fault agent accepts. See nodes/fault-agent/README.md for the protocol. */
 export type AgentFault =
   | "power"
   | "memory"
@@ -11,22 +11,22 @@ export type AgentFault =
   | { readonly clock: NonNullable<PlannedMemberFault["clock"]> }
   | { readonly disk: NonNullable<PlannedMemberFault["disk"]> };
 
-/** A fault that the agent of a node holds on one member, for as long as the connection lasts. */
+/** A fault that a node's agent keeps active on one member for as long as the connection stays open. */
 export interface AgentHit {
-  /** Asks the agent for the effects seen up to now. */
+  /** Queries the agent for the effects that it has observed so far. */
   readonly seen: <Seen>(schema: z.ZodType<Seen>) => Promise<Seen>;
-  /** Ends it, and tells what the agent has seen of it in all. */
+  /** Ends the fault and returns all effects that the agent observed. */
   readonly release: <Seen>(schema: z.ZodType<Seen>) => Promise<Seen>;
 }
 
 /**
- * Has the agent of a pod's node give it a fault.
+ * Injects a fault into a pod through the fault agent on the pod's node.
  *
- * @throws Error saying why the pod has none
+ * @throws Error if the fault cannot be injected
  */
 export type HitByAgent = (pod: Pod, fault: AgentFault) => Promise<AgentHit>;
 
-/** The way to the agents of a run, which is refused where it has none. */
+/** Returns a function that injects faults through the run's agents. The function throws if the run has no agents. */
 export function agentsOf({ memberAgents: place }: Pick<RunSpec, "memberAgents">, token: string): HitByAgent {
   const directory = place && new AgentDirectory(place, token);
   return async ({ name, uid, node }, fault) => {

@@ -3,15 +3,19 @@ import { z } from "zod";
 import { type Evidence, type FaultContext, type FaultProgram, observe } from "./context.ts";
 import { hold } from "./hold.ts";
 
-/** Agents read clocks to 1 ms; what a fault changes is at least ten times as much. */
+/** Agents read clocks with a precision of 1 ms. A fault shifts a clock by at least ten times that. */
 const toleranceMs = 2;
 
-/** A member's clocks by process: ms ahead of the true time now, and before the fault; null for a process that is younger. */
+/**
+ * The clock offset of each process of a member from the true time, in ms: now (`aheadMs`) and before the fault
+ * (`beforeMs`). `beforeMs` is null for a process that started later.
+ */
 const seenSchema = z.array(z.object({ process: z.string(), beforeMs: z.number().nullable(), aheadMs: z.number() }));
 
 /**
- * Gives members another time for a while. It is proved by the time that each of their processes reads itself: right before,
- * what was asked for at the begin and at the end, and right again. A member may end itself for its wrong clock.
+ * Skews the clocks of members temporarily. The fault is verified from the time that each process reads: it must be
+ * correct before the fault, skewed as requested at the start and at the end, and correct afterwards. A member may exit
+ * because of the skew.
  */
 export const clock: FaultProgram = {
   act: (context, evidence, pods, watch) => {
@@ -49,7 +53,7 @@ export const clock: FaultProgram = {
       },
     });
   },
-  follow: async () => undefined, // clocks are right as soon as the conductor that held the fault is gone
+  follow: async () => undefined, // Clocks are restored as soon as the conductor that injected the fault disconnects.
   hit: ({ goneAtMs, readyAtMs }) => goneAtMs !== null && readyAtMs !== null,
   unproved: "the members were not seen with the other time from begin to end, and then with the right one",
 };
@@ -63,7 +67,7 @@ const isBetween = (ms: number, one = 0, other = 0): boolean =>
   ms >= Math.min(one, other) - toleranceMs && ms <= Math.max(one, other) + toleranceMs;
 const isRight = ({ aheadMs }: Clock): boolean => isBetween(aheadMs);
 
-/** Keeps what processes read, and tells it. */
+/** Records the clock offsets of a member's processes in the evidence and adds an observation. */
 function note(
   context: FaultContext,
   evidence: Evidence,

@@ -6,7 +6,7 @@ import type { HitByAgent } from "./agent-faults.ts";
 import type { Locate } from "./locate.ts";
 import type { AskRole, RoleWatch } from "./role-watch.ts";
 
-/** The means to carry out a fault. */
+/** The dependencies and shared state that a fault needs to execute. */
 export interface FaultContext {
   readonly spec: RunSpec;
   readonly kubernetes: Pick<
@@ -17,36 +17,37 @@ export interface FaultContext {
   readonly rewire?: ConnectorModule["rewire"];
   readonly byAgent: HitByAgent;
   readonly locate?: Locate;
-  /** Returns a pod as the run's watch last saw it. */
+  /** Returns the latest state of a pod from the run's pod watch. */
   readonly watchedPod?: (name: string) => Promise<Pod | undefined>;
-  /** Pods that faults of this run are hitting now; all of them share it. */
+  /** The names of the pods that currently have an active fault. All faults of the run share this set. */
   readonly hit: Set<string>;
-  /** By the UID of a pod, the fault that a crash of its member would end. All faults of the run share it. */
+  /** The hooks of active faults that a member crash would end, by pod UID. All faults of the run share this map. */
   readonly lasting?: Map<string, BeforeCrash>;
-  /** ms since 1970. */
+  /** Returns the current time in ms since the Unix epoch. */
   readonly now: () => number;
-  /** Keeps the evidence as it is now. */
+  /** Persists the current state of the evidence. */
   readonly save: (evidence: FaultEvidence) => Promise<void>;
-  /** Aborts when the run is over; what was not seen by then stays unknown. */
+  /** Aborts when the run ends. Effects that were not observed by then remain unknown. */
   readonly over: AbortSignal;
 }
 
 export type Means = Pick<FaultContext, "spec" | "kubernetes" | "now" | "over">;
 
 /**
- * Takes the last evidence of a fault while the member is still alive; the crash waits for it.
+ * Collects the final evidence of a fault while the member is still alive. The crash waits until this hook returns.
  *
- * @param dead Resolves when the member's processes are gone. The fault must stay in force until then.
+ * @param dead Resolves when the member's processes have exited. The fault must stay active until then.
  */
 export type BeforeCrash = (pod: Pod, dead: Promise<void>) => Promise<void>;
 
 export interface FaultTimes {
   readonly plannedAtMs: number;
-  /** Acting later than this would say nothing about the run: the end of the measure phase. */
+  /** The end of the measure phase. A fault that is injected later cannot affect the results. */
   readonly latestAtMs: number;
   /**
-   * The event that the fault waits for, until its planned time at most; absent for faults that act at that time. `come` tells why
-   * there was none. `near` resolves shortly before the event, if that can be predicted.
+   * The event that triggers the fault. The fault waits for it until the planned time at the latest. Undefined if the
+   * fault simply starts at the planned time. `come` waits for the event, and returns a reason if the event did not
+   * happen. `near` resolves shortly before the event, if the event can be predicted.
    */
   readonly event?:
     | {
@@ -62,41 +63,50 @@ export type Evidence = Mutable<Omit<FaultEvidence, "members">> & {
   members: Mutable<FaultEvidence["members"][number]>[];
 };
 
-/** Carries out one kind of fault on pods that have been chosen, and proves it. */
+/** Injects one kind of fault into the selected pods and verifies that it took effect. */
 export interface FaultProgram {
-  /** Done before the load begins, which waits for it; absent: nothing. */
+  /** An optional setup step. The load does not start until it has finished. */
   readonly prepare?: (context: Pick<FaultContext, "spec" | "kubernetes" | "byAgent">) => Promise<void>;
-  /** Takes the members down before the load and lists them in the evidence; `act` then gets no pods. An error abandons the run. */
+  /**
+   * Stops the members before the load and lists them in the evidence. `act` then receives no pods. An error aborts the
+   * run.
+   */
   readonly holdBack?: (
     context: Means & Pick<FaultContext, "save">,
     evidence: Evidence,
     fault: PlannedMemberFault,
   ) => Promise<void>;
-  /** Does it. The evidence holds the pods and the time of the act, and is saved. */
+  /** Injects the fault. The evidence already contains the pods and the injection time, and has been saved. */
   readonly act: (context: FaultContext, evidence: Evidence, pods: readonly Pod[], watch: RoleWatch) => Promise<void>;
-  /** Watches what follows, until it is over or the run is. Also called by a conductor that did not act itself. */
+  /**
+   * Observes the effects until the fault or the run ends. Also called after a conductor restart, without a new call to
+   * `act`.
+   */
   readonly follow: (context: FaultContext, evidence: Evidence, watch: RoleWatch) => Promise<void>;
-  /** True for a member that shows the fault. */
+  /** Returns whether the evidence shows that the fault took effect on a member. */
   readonly hit: (member: Evidence["members"][number]) => boolean;
-  /** Reason why the fault does not count when it acted but some member was not hit. */
+  /** The reason to report if the fault was injected but could not be verified on every member. */
   readonly unproved: string;
 }
 
-/** Repeated sights are kept once. */
+/** Adds an observation to the evidence, unless it repeats the previous one. */
 export function observe(evidence: Evidence, context: Pick<FaultContext, "now">, what: string): void {
   if (evidence.observations.at(-1)?.what !== what) {
     evidence.observations = [...evidence.observations, { atMs: context.now(), what }];
   }
 }
 
-/** Records that a fault was in force on a member until another fault crashed that member. */
+/** Records that a fault was active on a member until another fault crashed that member. */
 export function endByCrash(evidence: Evidence, context: FaultContext, member: Evidence["members"][number]): void {
   member.endedByCrash = true;
   member.readyAtMs = context.now();
   observe(evidence, context, `another fault crashes ${member.pod}, which ends this one`);
 }
 
-/** Notes that others have a new leader. The time of the first one after the fault tells how long the network needed. */
+/**
+ * Records the leader that a majority agrees on. The time of the first leader after the fault determines the failover
+ * time.
+ */
 export async function noteLeader(evidence: Evidence, context: FaultContext, leader: string): Promise<void> {
   if (evidence.leaderAfterAtMs === null) {
     evidence.leaderAfter = leader;
@@ -107,9 +117,9 @@ export async function noteLeader(evidence: Evidence, context: FaultContext, lead
 }
 
 /**
- * Watches who leads after a fault. Leaders after the first other one are among the observations.
+ * Tracks leader changes after a fault. Changes after the first one are recorded only as observations.
  *
- * @returns a function that looks once
+ * @returns a function that checks the current leader once and records a change
  */
 export function leaderNotes(evidence: Evidence, context: FaultContext, watch: RoleWatch): () => Promise<void> {
   let last = evidence.leaderAfter ?? evidence.leaderBefore;

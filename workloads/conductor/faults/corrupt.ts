@@ -5,7 +5,9 @@ import { crashAfter, wordsOf } from "./processes.ts";
 
 type Damage = NonNullable<PlannedMemberFault["corrupt"]>;
 
-/** Searching a large preallocated file for the end of its data takes longer than a crash. */
+/**
+ * Longer than the timeout for a plain crash, because finding the end of the data in a large preallocated file is slow.
+ */
 const limitMs = 60_000;
 
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
@@ -53,7 +55,7 @@ files "$@" 2> /dev/null | sort -r | while IFS='|' read -r _ file; do
   break
 done`;
 
-/** Reads the output of {@link damageScript}; undefined if no file matched. */
+/** Parses the output of {@link damageScript}. Returns undefined if no file matched. */
 export function damageIn(output: string) {
   const [, offset, before, after, path] = /^damaged (\d+) (\d+) (\d+) (.+)$/m.exec(output) ?? [];
   return path === undefined
@@ -62,8 +64,8 @@ export function damageIn(output: string) {
 }
 
 /**
- * Damages a file while the member's processes are stopped, and then kills them, so they never see the damage or repair it. It is
- * proved like a kill, and by reading the file again.
+ * Corrupts a file while the member's processes are stopped and then kills them, so they cannot notice or repair the
+ * damage first. The fault is verified like a kill, and by reading the file back.
  */
 export const corrupt: FaultProgram = {
   act: async (context, evidence, pods, watch) => {

@@ -5,10 +5,13 @@ import { hold } from "./hold.ts";
 
 const pollMs = 200;
 
-/** Number of the member's calls that were hit. */
+/** The agent's report: the number of the member's disk calls that the fault affected. */
 const seenSchema = z.object({ calls: z.int() });
 
-/** Has members' disks fail, fill up or hang for a while. It is proved by the number of their calls that this hit. */
+/**
+ * Makes the disks of members fail, fill up or hang temporarily. The fault is verified by the number of affected disk
+ * calls.
+ */
 export const disk: FaultProgram = {
   act: (context, evidence, pods, watch) =>
     hold(context, evidence, pods, watch, {
@@ -24,7 +27,8 @@ export const disk: FaultProgram = {
           }
           const leftMs = endsAtMs - context.now();
           if (leftMs <= 0 || cut.aborted) return;
-          await sleep(Math.min(pollMs, leftMs), undefined, { signal: cut }).catch(() => undefined); // One last look follows.
+          // If the signal aborts, the loop polls one last time.
+          await sleep(Math.min(pollMs, leftMs), undefined, { signal: cut }).catch(() => undefined);
         }
       },
       end: async (member, release) => {
@@ -35,7 +39,7 @@ export const disk: FaultProgram = {
         observe(evidence, context, `${calls} calls of ${member.pod} to its disk were hit`);
       },
     }),
-  follow: async () => undefined, // disks work again as soon as the conductor that held the fault is gone
+  follow: async () => undefined, // Disks recover as soon as the conductor that injected the fault disconnects.
   hit: ({ calls = 0, goneAtMs, readyAtMs }) => calls > 0 && goneAtMs !== null && readyAtMs !== null,
   unproved: "the members made no call to their disks that it could hit",
 };

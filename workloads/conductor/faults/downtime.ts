@@ -1,4 +1,7 @@
-/** Keeps members down by the init container of their next pod; docs/decisions/0028 describes the mechanism. */
+/**
+ * Keeps a member down with a hold: an init container that blocks its replacement pod. See docs/decisions/0028 for the
+ * mechanism.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
@@ -7,27 +10,30 @@ import { type Evidence, type FaultContext, type FaultProgram, type Means, observ
 import { wordsOf } from "./processes.ts";
 
 const pollMs = 100;
-/** A hold expires this long after its planned end. Until then the conductor releases it, and thereby proves it. */
+/**
+ * A hold expires this long after its planned end. Normally the conductor releases it earlier, which verifies the
+ * downtime.
+ */
 export const expiryMs = 30_000;
-/** The status of a pod is at most this old. */
+/** The maximum time by which a pod's status is assumed to lag behind its real state. */
 const statusLagMs = 10_000;
 
-/** Only the hold runs in a pod that is held, so the signal reaches nothing else. */
+/** Ends the hold. No other process runs in a held pod, so the signal reaches only the init container. */
 const releaseCommand = { container: holdName, command: [...podShell.command, "-c", "echo released; kill -TERM -1"] };
 
 type Member = Evidence["members"][number];
 
-/** Makes the next pods with these names wait until a time, or not at all for null. */
+/** Makes the replacement pods with these names wait until `untilMs`. Null removes the holds. */
 export async function setHolds({ kubernetes, spec }: Means, pods: readonly string[], untilMs: number | null) {
   const expiry = untilMs === null ? null : `${Math.ceil(untilMs / 1000)}`;
   await kubernetes.changeConfigMap(spec.pods.namespace, holdName, Object.fromEntries(pods.map((pod) => [pod, expiry])));
 }
 
 /**
- * Lets a member start. The member's own containers cannot have started while the init container runs, so a command that runs in
- * that container proves the downtime.
+ * Releases the hold on a member so that it can start. The member's containers cannot start while the init container
+ * runs, so a successful command in the init container proves that the member was still down.
  *
- * @returns the last time at which the member is known not to have started; null if it had already started
+ * @returns the last time at which the member was known to be down, or null if it had already started
  */
 export async function release(context: Means, { pod: name, uid }: Pick<Member, "pod" | "uid">): Promise<number | null> {
   const { kubernetes, spec, now, over } = context;
@@ -56,7 +62,7 @@ export async function release(context: Means, { pod: name, uid }: Pick<Member, "
   return downAtMs;
 }
 
-/** Adds `for` to a fault that replaces pods. */
+/** Adds support for the `for` option (downtime before the restart) to a fault that replaces pods. */
 export function withDowntime(program: FaultProgram): FaultProgram {
   return {
     ...program,
@@ -84,7 +90,7 @@ export function withDowntime(program: FaultProgram): FaultProgram {
   };
 }
 
-/** Releases each member when it has been down for the requested time, or when the run is over. */
+/** Releases each member after it has been down for the requested time, or when the run ends. */
 async function releaseOnTime(context: FaultContext, evidence: Evidence): Promise<void> {
   const { forMs = 0, actedAtMs } = evidence;
   await Promise.all(

@@ -8,10 +8,10 @@ import { type Evidence, type FaultContext, type FaultProgram, type FaultTimes, o
 import { RoleWatch, sweepMs } from "./role-watch.ts";
 import { findVictims } from "./select-targets.ts";
 
-/** Roles are watched from a little before the act, so that they are known when it comes. */
+/** How long before the injection role polling starts, so that the roles are known in time. */
 const leadMs = 1_000;
 
-/** Waits for the time of a fault, does it with the roles of members in view, and keeps what was seen. */
+/** Waits until a fault is due, runs it while the members' roles are polled, and saves the evidence. */
 export async function withEvidence(
   fault: PlannedFault,
   { plannedAtMs, event }: FaultTimes,
@@ -22,7 +22,7 @@ export async function withEvidence(
   const evidence: Evidence = earlier === undefined ? noEvidence(fault, plannedAtMs) : structuredClone(earlier);
   if (evidence.actedAtMs === null) evidence.plannedAtMs = plannedAtMs;
   await waitUntil((event?.fromMs ?? plannedAtMs) - leadMs - sweepMs(context.spec.endpoints.length), context);
-  await event?.near?.(); // polling the roles is a load on the members
+  await event?.near?.(); // Start polling roles as late as possible, because it adds load on the members.
   const watch = new RoleWatch(context.spec.endpoints, context.role, context.now);
   try {
     if (event === undefined) await waitUntil(plannedAtMs, context);
@@ -45,9 +45,9 @@ export async function withEvidence(
 }
 
 /**
- * Carries out a fault on members and watches what follows until everything is as it was, or the run is over.
+ * Injects a member fault and observes its effects until the members have recovered or the run ends.
  *
- * @param earlier Evidence kept by a conductor that was stopped in the middle; what it did is not done again.
+ * @param earlier The evidence saved before a conductor restart. Steps that were already done are not repeated.
  */
 export async function carryOut(
   kind: FaultProgram,
@@ -69,10 +69,11 @@ export async function carryOut(
   });
 }
 
-/** The part of a planned fault that its evidence repeats. */
+/** Returns the fields of a planned fault that are copied into its evidence. */
 function requestOf({ atMs: _atMs, when: _when, ...fault }: PlannedFault) {
   if ("program" in fault) return { index: fault.index, kind: fault.kind, image: fault.program.image };
-  if ("request" in fault) return { index: fault.index, kind: fault.kind, target: fault.target }; // headers may hold secrets
+  // The request is omitted because its headers may contain secrets.
+  if ("request" in fault) return { index: fault.index, kind: fault.kind, target: fault.target };
   if (!("links" in fault)) return fault;
   const { links: choice, ...rest } = fault;
   return { ...rest, choice };
@@ -93,7 +94,7 @@ export function noEvidence(fault: PlannedFault, plannedAtMs: number): FaultEvide
   };
 }
 
-/** Finds the members that are meant and their pods, and does it to them. */
+/** Selects the target members, looks up their pods and injects the fault. */
 async function act(
   kind: FaultProgram,
   fault: PlannedMemberFault,
@@ -131,7 +132,7 @@ async function act(
   watch.focus(victims.map(({ endpoint }) => endpoint));
   evidence.leaderBefore = watch.leader() ?? null;
   evidence.actedAtMs = context.now();
-  await context.save(evidence); // before the act: a conductor that dies now must not do it twice
+  await context.save(evidence); // Save first, so that a conductor that restarts now does not inject the fault twice.
   evidence.reason = kind.unproved;
   await kind.act(context, evidence, pods, watch);
 }
@@ -139,6 +140,7 @@ async function act(
 async function waitUntil(atMs: number, { now, over }: FaultContext): Promise<void> {
   const leftMs = atMs - now();
   if (leftMs > 0 && !over.aborted) {
-    await sleep(leftMs, undefined, { signal: over }).catch(() => undefined); // only the end of the run rejects it
+    // The sleep rejects only when the run ends.
+    await sleep(leftMs, undefined, { signal: over }).catch(() => undefined);
   }
 }

@@ -10,16 +10,16 @@ const pollMs = 20;
 
 type Member = Evidence["members"][number];
 
-/** A fault that agents hold for some time, and the way to watch it. */
+/** A fault that agents keep active for a duration, with the callbacks that observe it. */
 export interface HeldFault {
   readonly fault: AgentFault;
-  /** Asks what the agent sees of a member, until the fault is to end or `cut` aborts. */
+  /** Queries the agent for the effects on a member until `endsAtMs`, or until `cut` aborts. */
   readonly during: (member: Member, seen: AgentHit["seen"], endsAtMs: number, cut: AbortSignal) => Promise<void>;
-  /** Has the agent end the fault, and notes what it saw of it. */
+  /** Ends the fault through the agent and records the effects that the agent observed. */
   readonly end: (member: Member, release: AgentHit["release"]) => Promise<void>;
 }
 
-/** Has agents hold a fault on members for as long as it is to last, and watches who leads meanwhile. */
+/** Keeps an agent fault active on members for its duration, and tracks leader changes during that time. */
 export async function hold(
   context: FaultContext,
   evidence: Evidence,
@@ -48,7 +48,7 @@ async function holdOn(context: FaultContext, evidence: Evidence, pod: Pod, held:
       await work();
     } catch (error) {
       const reason = `${pod.name}: ${messageOf(error)}`;
-      if (!isTold) evidence.reason = reason; // what went wrong later may come of it
+      if (!isTold) evidence.reason = reason; // Keep the first error, because later errors may be its consequences.
       isTold = true;
       observe(evidence, context, reason);
     }
@@ -70,7 +70,8 @@ async function holdOn(context: FaultContext, evidence: Evidence, pod: Pod, held:
     if (dead === undefined) step = attempt(() => held.end(member, hit.release));
     else {
       endByCrash(evidence, context, member);
-      // A sync that the fault delays must not complete before the crash. A dead member can no longer be examined.
+      // Release the fault only after the crash, so that a delayed sync cannot complete. The effects can then no longer
+      // be examined.
       await dead;
       await hit.release(z.unknown()).catch((error: unknown) => observe(evidence, context, messageOf(error)));
     }

@@ -8,14 +8,20 @@ import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
 const podPollMs = 100;
-/** The pods of a fault on more members than this are taken from the run's watch, to spare the API server. */
+/**
+ * If a fault has more members than this, their pods are read from the run's pod watch instead of polling the API
+ * server.
+ */
 const mostPolled = 5;
-/** The time for the command that crashes a member. A node starts the commands for many members slowly. */
+/**
+ * Returns the timeout for the crash command. It grows with the number of members, because a node starts many exec
+ * sessions slowly.
+ */
 const execLimitMs = (members: number): number => 10_000 + 2_000 * Math.max(0, members - 1);
 
 /**
- * Has members crash and deletes their pods. It is proved when every pod that was meant is gone after a crash and was
- * replaced; it is over when the replacements are ready and a leader is known.
+ * Crashes members and deletes their pods. The fault is verified when every target pod has crashed and been replaced. It
+ * ends when the replacements are ready and a leader is known.
  */
 export const kill: FaultProgram = {
   act: killBy(async ({ kubernetes, spec, hit }, _, { name }, onStopped) =>
@@ -31,18 +37,20 @@ export const kill: FaultProgram = {
 type Member = Evidence["members"][number];
 
 /**
- * A way to have a member crash: stops its processes, says so, and kills them once the kubelet has come to end them.
+ * Crashes a member: stops its processes, calls `onStopped`, and kills them once the kubelet starts to terminate the
+ * pod.
  *
- * @returns what was done, in words
+ * @returns a description of the result
  */
 type Crash = (context: FaultContext, member: Member, pod: Pod, onStopped: () => void) => Promise<string>;
 
-/** Has members crash in some way, and deletes their pods. */
+/** Returns an `act` function that crashes members with the given method and deletes their pods. */
 export function killBy(crashBy: Crash): FaultProgram["act"] {
   return async (context, evidence, pods, watch) => {
     await Promise.all([
       ...pods.map((pod) => end(context, evidence, pod, crashBy)),
-      kill.follow(context, evidence, watch), // others elect while the kubelet still ends the pod
+      // The other members elect a leader while the kubelet is still terminating the pod.
+      kill.follow(context, evidence, watch),
     ]);
   };
 }
@@ -58,9 +66,9 @@ async function remove(context: FaultContext, evidence: Evidence, pod: Pod): Prom
 }
 
 /**
- * Ends a member's processes by SIGKILL and deletes its pod. Neither does alone: the kubelet sends SIGTERM to the processes
- * of a deleted pod and waits two seconds even when the grace period is 0, and it starts those again that end in a pod
- * that is to stay. So they are stopped first, and killed when the kubelet has come to end them.
+ * Kills a member's processes with SIGKILL and deletes its pod. Neither step is enough alone. The kubelet sends SIGTERM
+ * to a deleted pod and waits two seconds even if the grace period is 0, and it restarts killed processes if the pod is
+ * not deleted. The processes are therefore stopped first, and killed once the kubelet starts to terminate the pod.
  */
 async function end(context: FaultContext, evidence: Evidence, pod: Pod, crashBy: Crash): Promise<void> {
   const { namespace } = context.spec.pods;
@@ -92,16 +100,16 @@ async function end(context: FaultContext, evidence: Evidence, pod: Pod, crashBy:
   );
 }
 
-/** Notes in the evidence of a member what its pod shows; undefined where there is none. */
+/** Updates a member's evidence from the state of its pod. `pod` is undefined if the pod does not exist. */
 type Look = (member: Member, pod: Pod | undefined, nowMs: number) => void;
 
-/** Watches members that are to come back, and who leads meanwhile. */
+/** Returns a `follow` function that waits for the members to recover and records the new leader. */
 export function followBy(look: Look): FaultProgram["follow"] {
   return (context, evidence, watch) => follow(context, evidence, watch, look);
 }
 
 async function follow(context: FaultContext, evidence: Evidence, watch: RoleWatch, look: Look): Promise<void> {
-  // A member that starts late has not answered since before the act.
+  // A member that starts late was already unresponsive before the injection.
   const silent = new Set(faultTraits[evidence.kind].startsLate ? evidence.members.map(({ pod }) => pod) : []);
   const actedAtMs = evidence.actedAtMs ?? context.now();
   let nextPodsAtMs = 0;
@@ -113,7 +121,8 @@ async function follow(context: FaultContext, evidence: Evidence, watch: RoleWatc
         observe(evidence, context, `${pod} no longer answers`);
       }
     }
-    // A process goes on talking until it is killed; its pod is believed again once it is replaced.
+    // A process keeps responding until it is killed, so ignore a target's view of the leader until its pod is ready
+    // again.
     const dying = evidence.members.filter(({ readyAtMs }) => readyAtMs === null).map(({ pod }) => pod);
     const leader = evidence.leaderAfterAtMs === null ? watch.leader(new Set(dying)) : undefined;
     if (leader !== undefined) await noteLeader(evidence, context, leader);

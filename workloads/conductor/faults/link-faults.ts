@@ -9,14 +9,14 @@ import { withEvidence } from "./execute-fault.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
-/** Keeps the choice of links apart from other seeded choices. */
+/** The random stream ID that makes link selection independent of other seeded choices. */
 const linkStream = 0x6c6b;
 
 /**
- * Puts a fault on links for its time, and watches who leads meanwhile. Whether packets fared as was asked for, the probes
- * of the whole run tell.
+ * Applies a fault to links for its duration, and tracks leader changes during that time. The run's link probes verify
+ * separately that packets were affected as requested.
  *
- * @param earlier Evidence kept by a conductor that was stopped in the middle. Its end left the links as they were before.
+ * @param earlier The evidence saved before a conductor restart. The links were restored when that conductor stopped.
  */
 export async function carryOutOnLinks(
   fault: PlannedLinkFault,
@@ -78,7 +78,10 @@ async function watchLeader(untilMs: number, { context, evidence, watch }: Watche
   }
 }
 
-/** Links by the members' roles now; waited for while that can still matter. */
+/**
+ * Selects the links based on the members' current roles, retrying until the measure phase ends. Returns a reason on
+ * failure.
+ */
 async function findLinks(
   fault: PlannedLinkFault,
   { latestAtMs }: FaultTimes,

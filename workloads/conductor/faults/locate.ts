@@ -6,13 +6,13 @@ import type { Kubernetes } from "../kubernetes.ts";
 type Selection = Pick<FaultEvidence, "target" | "choice">;
 
 /**
- * Replaces each node and zone that a fault selects with the members that are there now.
+ * Replaces each node or zone in a fault's selection with the members that currently run there.
  *
- * @throws Error if a place has no members
+ * @throws Error if a selected node or zone has no members
  */
 export type Locate = (fault: Selection) => Promise<Selection>;
 
-/** @param pods The records of the run's pods, which grow while it lasts */
+/** @param pods The records of the run's pods. The array grows during the run. */
 export const locateBy =
   (endpoints: readonly Endpoint[], pods: readonly PodRecord[], kubernetes: Pick<Kubernetes, "zones">): Locate =>
   async ({ target, choice }) => {
@@ -20,7 +20,7 @@ export const locateBy =
     const places = placesIn(selection);
     if (places.length === 0) return {};
     const zones = places.some(({ place }) => "zone" in place) ? await kubernetes.zones() : undefined;
-    // A member that is being replaced counts for the node that it last had.
+    // A member that is being replaced is assigned to the node that it last ran on.
     const nodes = new Map(pods.flatMap(({ pod, node }) => (node === null ? [] : [[pod, node] as const])));
     const resolve = (place: Place) => {
       const names = endpoints.flatMap(({ pod, ordinal }) => {

@@ -4,7 +4,7 @@ import { killedExitCode, type Pod } from "../pod.ts";
 import { type Evidence, type FaultContext, type FaultProgram, observe } from "./context.ts";
 import { followBy } from "./kill.ts";
 
-/** The kubelet's word for a container that the kernel has ended for its memory. */
+/** The termination reason that the kubelet reports for a container that ran out of memory. */
 const killedForMemory = "OOMKilled";
 
 const follow = followBy((member, pod, nowMs) => {
@@ -17,9 +17,10 @@ const follow = followBy((member, pod, nowMs) => {
 });
 
 /**
- * Has members killed for the memory they use: the agent of the node lowers the limit of their containers. Kubernetes starts these
- * again in the same pod. It is proved by the reason that the pod's status gives for the end. systemd may remove a container's control
- * group before the runtime has read that reason; the proof is then SIGKILL together with an OOM kill in the pod's control group.
+ * Causes an OOM kill of members: the node's agent lowers the memory limit of their containers, and Kubernetes restarts
+ * the containers in the same pod. The fault is verified by the termination reason in the pod status. systemd may remove
+ * a container's cgroup before the runtime reads that reason. In that case, SIGKILL together with an OOM kill in the
+ * pod's cgroup counts as proof.
  */
 export const memory: FaultProgram = {
   act: async (context, evidence, pods, watch) => {
@@ -27,7 +28,8 @@ export const memory: FaultProgram = {
       const member = evidence.members.find(({ uid }) => uid === pod.uid);
       if (member !== undefined) member.restarts = pod.restarts;
     }
-    await context.save(evidence); // whoever proves the fault has to know what there was
+    // Save the restart counts first, because verification needs them after a conductor restart.
+    await context.save(evidence);
     await Promise.all([...pods.map((pod) => exhaust(context, evidence, pod)), follow(context, evidence, watch)]);
   },
   follow,

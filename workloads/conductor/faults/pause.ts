@@ -6,20 +6,20 @@ import { pauseFor, wordsOf } from "./processes.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
-/** An exec session is set up and torn down within this, beyond the pause itself. */
+/** The time allowed to open and close the exec session, in addition to the pause itself. */
 const execGraceMs = 10_000;
 
 /**
- * Stops the members' processes with SIGSTOP and lets them go on with SIGCONT: they keep their connections and their
- * memory and say nothing, as a machine does that hangs. The program in the pod both stops and resumes them, so that
- * nothing stays frozen when the conductor dies meanwhile. It is proved when a member fell silent and answers again, in
- * the container it was in.
+ * Stops the members' processes with SIGSTOP and resumes them with SIGCONT. Like a hung machine, they keep their
+ * connections and memory but do not respond. One script in the pod does both, so nothing stays frozen if the conductor
+ * dies. The fault is verified when a member stops responding and then responds again from the same container.
  */
 export const pause: FaultProgram = {
   act: async (context, evidence, pods, watch) => {
     await Promise.all([
       ...pods.map(async (pod) => await freeze(context, evidence, pod, watch)),
-      follow(context, evidence, watch), // whoever falls silent does so while the program in the pod still runs
+      // Observe concurrently, because members are unresponsive only while the script runs.
+      follow(context, evidence, watch),
     ]);
   },
   follow,
@@ -81,7 +81,7 @@ async function follow(context: FaultContext, evidence: Evidence, watch: RoleWatc
       }
     }
     if (evidence.leaderAfterAtMs === null && evidence.members.every(({ goneAtMs }) => goneAtMs !== null)) {
-      // A leader that is paused is not believed until it answers again.
+      // Ignore the paused members' view of the leader until they respond again.
       const isBack = evidence.members.every(({ readyAtMs }) => readyAtMs !== null);
       const leader = watch.leader(isBack ? new Set() : hit);
       if (leader !== undefined) await noteLeader(evidence, context, leader);

@@ -7,8 +7,9 @@ import { kill, killBy } from "./kill.ts";
 const seen = z.object({ volumes: z.array(z.strictObject({ name: z.string(), isCut: z.boolean() })) });
 
 /**
- * Cuts members off from power: the agent of the node stops their processes and shuts their volumes down, so that nothing more is
- * written, then kills them and mounts the volumes anew. It is proved like a kill, and by what the agent saw of each volume.
+ * Simulates a power loss. The node's agent stops the member's processes and shuts down its volumes so that nothing more
+ * is written, then kills the processes and remounts the volumes. The fault is verified like a kill, and by the agent's
+ * report on each volume.
  */
 export const power: FaultProgram = {
   prepare: syncAll,
@@ -26,12 +27,15 @@ export const power: FaultProgram = {
   unproved: "the volumes were not seen shut down and mounted anew, and the pods replaced",
 };
 
-/** An agent answers within seconds that it is not done; on a busy disk it is asked again. */
+/**
+ * The number of sync attempts. On a busy disk, the agent reports after a few seconds that the sync has not finished.
+ */
 const syncTries = 6;
 
 /**
- * Has all members' volumes synced. Nodes write everything to disk in the course of a minute, so a network that has run for a while
- * would lose its last writes; one that was deployed a moment ago would lose its first files, too, and never start again.
+ * Syncs the volumes of all members to disk. Nodes flush writes within about a minute, so a long-running network loses
+ * only its latest writes. Without this sync, a newly deployed network would also lose its initial files and never start
+ * again.
  */
 async function syncAll({
   byAgent,

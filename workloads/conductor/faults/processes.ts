@@ -1,13 +1,15 @@
 /**
- * Scripts that stop, resume and kill all processes of a pod, for the shell that every member's pod has. Its containers
- * share their processes, so the first one, which the kernel protects from signals, is none of the network's.
+ * Scripts that stop, resume and kill all processes of a pod. They run in the shell container that every member pod has.
+ * The pod's containers share a process namespace, so PID 1, which the kernel protects from signals, is not a member
+ * process.
  */
 import { type PodCommand, podShell } from "../../../schema/run/spec.ts";
 import type { CommandEnd } from "../exec-result.ts";
 
 /**
- * Stops every process but the first and this script: those of members are the arguments from then on, `shell` is the
- * first one of the shell's container. This script ends with that one, which must not go first when the pod is deleted.
+ * Stops every process except PID 1 and this script. Afterwards, the positional arguments are the member's PIDs, and
+ * `shell` is the main process of the shell container. This script dies with that process, so the process must not exit
+ * first when the pod is deleted.
  */
 const stop = `
 kill -STOP -1 2> /dev/null
@@ -29,15 +31,15 @@ set -- $victims
 `;
 
 /**
- * Ends a pod's processes as a crash would: SIGKILL, no chance to flush or to say good-bye.
+ * Returns a command that crashes a pod's processes with SIGKILL, so they cannot flush data or shut down gracefully.
  *
- * Kubernetes cannot do that: however short the grace period, the kubelet sends SIGTERM first, on which a good member hands
- * over its leadership. And a process that is killed before its pod is deleted is started again by the kubelet, and then
- * holds the volume that the pod's replacement needs. So the processes are stopped, which is said, and killed once SIGTERM
- * waits for one of them, or after five seconds; whoever runs this deletes the pod in between.
+ * Kubernetes cannot do this. However short the grace period, the kubelet sends SIGTERM first, and a well-behaved member
+ * then hands over its leadership. If a process is killed before its pod is deleted, the kubelet restarts it, and it
+ * holds the volume that the replacement pod needs. The script therefore stops the processes and prints a line. It kills
+ * them once SIGTERM is pending for one of them, or after five seconds. The caller deletes the pod in between.
  *
- * @param meanwhile A script that runs while the processes are stopped, with their IDs as its arguments. It must print nothing
- *   until it is done, because the first output makes the conductor delete the pod.
+ * @param whileStopped A script that runs while the processes are stopped, with their PIDs as its arguments. It must
+ * print nothing until it is done, because the first output makes the conductor delete the pod.
  */
 export const crashAfter = (meanwhile: string): PodCommand =>
   script(`${stop}${meanwhile}
@@ -62,7 +64,9 @@ echo "killed $#"
 
 export const crash: PodCommand = crashAfter("");
 
-/** Stops a pod's processes for a while, as a machine does that hangs, and resumes them even if nobody waits for it. */
+/**
+ * Returns a command that stops a pod's processes for `ms` and then resumes them, even if the caller has disconnected.
+ */
 export const pauseFor = (ms: number): PodCommand =>
   script(`trap "" TERM HUP INT PIPE
 ${stop}
@@ -71,12 +75,12 @@ kill -CONT -1
 echo "stopped $# for ${Math.round(ms)} ms"
 `);
 
-/** Stops a pod's processes until {@link resume}, or until the kubelet takes the pod for dead and starts them again. */
+/** Stops a pod's processes until {@link resume} runs, or until the kubelet considers them dead and restarts them. */
 export const pause: PodCommand = script(stop);
 
 export const resume: PodCommand = script("kill -CONT -1");
 
-/** The words of a script on one line. */
+/** Formats the output and the failure of a command as a single line. */
 export const wordsOf = ({ output, failure }: CommandEnd): string =>
   [output.trim(), failure].filter(Boolean).join(": ").replaceAll("\n", ", ") || "the connection broke off";
 

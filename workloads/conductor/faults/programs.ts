@@ -14,7 +14,7 @@ import { start } from "./start.ts";
 import { wipe } from "./wipe.ts";
 
 type Programs = Readonly<Record<MemberFaultKind, FaultProgram>>;
-/** The program that injects and verifies each kind of member fault. */
+/** The handler that injects and verifies each kind of member fault. */
 export const faultPrograms: Programs = {
   kill: withDowntime(kill),
   wipe: withDowntime(wipe),

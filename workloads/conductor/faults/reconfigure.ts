@@ -14,9 +14,10 @@ interface MembersContext extends FaultContext {
 }
 
 /**
- * Has the network other members, as `POST /members` does. It is proved when the members say so themselves.
+ * Changes the number of members, like `POST /members`. The change is verified when the members report the new
+ * membership.
  *
- * @param earlier Evidence kept by a conductor that was stopped in the middle; the change has gone on since.
+ * @param earlier The evidence saved before a conductor restart. The change has continued since then.
  */
 export async function reconfigure(
   fault: PlannedChange,
@@ -38,10 +39,10 @@ export async function reconfigure(
 }
 
 /**
- * Asks for so many members until they are there.
+ * Requests a number of members and waits until the network has that many.
  *
- * @param look Called with each state that is seen, the first time before the members are asked.
- * @throws Error with the reason when that cannot be, or is not before the signal aborts
+ * @param onState Called with each polled state. The first call happens before the resize is requested.
+ * @throws Error if the size is not possible, or is not reached before the signal aborts
  */
 export async function resizeTo(
   replicas: number,
@@ -59,14 +60,14 @@ export async function resizeTo(
       reason = state.change?.waitsFor ?? state.problem ?? reason;
     } catch (error) {
       if (error instanceof Refused && error.status === 400) throw error;
-      reason = messageOf(error); // another change, or an election: asked again
+      reason = messageOf(error); // Another change or an election may be in progress, so retry.
     }
     await sleep(pollMs);
   }
   throw new Error(reason);
 }
 
-/** Keeps who is to join or to leave, and when they have. */
+/** Records in the evidence which members join or leave, and when they have done so. */
 async function note(
   { replicas }: PlannedChange,
   context: MembersContext,

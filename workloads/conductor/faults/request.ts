@@ -14,9 +14,10 @@ import { findVictims } from "./select-targets.ts";
 const mostAnswerLength = 400;
 
 /**
- * Sends the request of an action once to each target member. It is proved when every response is a success.
+ * Sends the request of an action once to each target member. The action is verified if every response is a success.
  *
- * @param earlier Evidence saved before the conductor restarted. The request may have taken effect, so it is not sent again.
+ * @param earlier The evidence saved before a conductor restart. The request may have taken effect, so it is not sent
+ * again.
  */
 export async function sendRequest(
   action: PlannedRequest,
@@ -28,7 +29,7 @@ export async function sendRequest(
   const send = compileSend(action, context.spec);
   await withEvidence(action, times, context, undefined, async (evidence, watch) => {
     const { target = action.target } = evidence;
-    // A request does not keep faults away from its members, so it marks them in a copy of the set.
+    // A request must not stop faults from selecting the same members, so it marks them in a copy of the set.
     const members = await findVictims({ ...action, target }, times, { ...context, hit: new Set(context.hit) }, watch);
     if (typeof members === "string") throw new Error(members);
     evidence.leaderBefore = watch.leader() ?? null;

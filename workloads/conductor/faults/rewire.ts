@@ -2,14 +2,15 @@ import { messageOf } from "../../../schema/errors.ts";
 import { type Evidence, type FaultContext, type FaultProgram, observe } from "./context.ts";
 
 /**
- * Has members leave their neighbours for others, as the system's connector knows how to. It is proved when they are connected
- * with these.
+ * Disconnects members from their neighbors and connects them to other peers, using the system's connector. The fault is
+ * verified when the members are connected to their new neighbors.
  */
 export const rewire: FaultProgram = {
   act: async (context, evidence) => {
-    for (const member of evidence.members) await move(context, evidence, member); // in order: each draws its place
+    // Rewire sequentially, because each member picks its new position at random.
+    for (const member of evidence.members) await move(context, evidence, member);
   },
-  follow: async () => undefined, // it is over when it has been done
+  follow: async () => undefined, // The fault is complete as soon as `act` returns.
   hit: ({ readyAtMs }) => readyAtMs !== null,
   unproved: "the members were not seen with other neighbours",
 };

@@ -5,21 +5,29 @@ import type { ConnectorModule, Member } from "../../core/connector.ts";
 import type { LinkControl } from "../network/control.ts";
 
 const pollMs = 25;
-/** Questions a second to all members together, at most: more would take the CPU that a hundred members need. */
+/**
+ * The maximum number of role queries per second across all members. More would take too much CPU from a large network.
+ */
 const mostAsked = 200;
 
-/** The shortest pause between two questions to a member of a large network. */
+/** The minimum interval between two queries to a fault's target in a large network. */
 const focusMs = 500;
 
 const restMs = (members: number): number => Math.max(pollMs, (1000 * members) / mostAsked);
 
-/** The time until every member has been asked once. Large networks are asked gradually, so that the answers arrive in time. */
+/**
+ * Returns the time needed to query every member once. Queries to a large network are staggered so that responses arrive
+ * in time.
+ */
 export const sweepMs = (members: number): number => (members <= 20 ? 0 : (1000 * members) / mostAsked);
 
-/** Asks one member for its role; see `role` of a connector. */
+/** Queries the role of one member. See `ConnectorModule.role`. */
 export type AskRole = (endpoint: Endpoint, network: readonly Endpoint[]) => Promise<Member | undefined>;
 
-/** Asks by a system's connector, which learns what other members each one can reach now. */
+/**
+ * Returns a role query that calls the system's connector and lets it check which members are currently reachable from
+ * each other.
+ */
 export const askBy =
   (
     role: ConnectorModule["role"],
@@ -30,8 +38,7 @@ export const askBy =
     role(endpoint, network, parameters, (pod) => links?.connects(endpoint.pod, pod) ?? true);
 
 /**
- * Asks every member for its role over and over, each on its own, so that one that hangs does not hold up what is known
- * of the others.
+ * Polls the role of every member. Each member has its own loop, so a hung member does not delay updates for the others.
  */
 export class RoleWatch {
   readonly #views = new Map<string, Member | undefined>();
@@ -56,14 +63,14 @@ export class RoleWatch {
       if (isLarge) await this.#rest((sweepMs(this.#size) * index) / this.#size);
       while (!this.#ended.signal.aborted && !this.#focused.has(endpoint.pod)) {
         const member = await this.#ask(endpoint);
-        // Without a leader, another answer adds little and would take CPU from the members.
+        // In a system without leaders, further responses add little and would take CPU from the members.
         const isSettled = isLarge && member !== undefined && member.leader === undefined;
         await this.#rest(restMs(this.#size) * (isSettled ? 20 : 1));
       }
     });
   }
 
-  /** Asks the members that a fault hits more often than the rest of a large network, so that even a short silence is seen. */
+  /** Polls a fault's targets more often than the rest of a large network, so that even a short outage is detected. */
   focus(endpoints: readonly Endpoint[]): void {
     if (sweepMs(this.#size) === 0) return;
     for (const endpoint of endpoints) {
@@ -79,28 +86,28 @@ export class RoleWatch {
   }
 
   async #rest(ms: number): Promise<void> {
-    await sleep(ms, undefined, { signal: this.#ended.signal }).catch(() => undefined); // the watch has ended
+    await sleep(ms, undefined, { signal: this.#ended.signal }).catch(() => undefined); // The watch has ended.
   }
 
-  /** Every member has been asked at least once. */
+  /** Whether every member has been queried at least once. */
   get complete(): boolean {
     return this.#views.size === this.#size;
   }
 
-  /** Members that answered when they were asked last. */
+  /** Returns the members that responded to their latest query. */
   members(): Member[] {
     return [...this.#views.values()].filter((member) => member !== undefined);
   }
 
-  /** When a member last gave no answer; undefined when it always did. */
+  /** Returns the last time that a member failed to respond, or undefined if it always responded. */
   lastSilentAtMs(pod: string): number | undefined {
     return this.#lastSilentAtMs.get(pod);
   }
 
   /**
-   * The leader that a majority of all members agrees on and that takes itself for it, or undefined.
+   * Returns the member that both reports itself as leader and is named by a majority of all members, or undefined.
    *
-   * @param excluded Pods whose word counts for nothing, since they are about to die.
+   * @param excluded Pods whose reports are ignored because they are about to be killed
    */
   leader(excluded: ReadonlySet<string> = new Set()): string | undefined {
     const members = this.members().filter((member) => !excluded.has(member.pod));

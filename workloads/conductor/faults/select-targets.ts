@@ -14,12 +14,12 @@ export interface Victim {
 }
 
 const pollMs = 20;
-/** Keeps the choice of victims apart from other seeded choices. */
+/** The random stream ID that makes target selection independent of other seeded choices. */
 const victimStream = 0x6b69;
 
 /**
- * Members in the wanted role, waited for while it can still matter; or why there are none. Where there is a choice, those
- * that another fault hits at the same time are left out.
+ * Selects the members that a fault targets, retrying until the measure phase ends. Returns a reason on failure. If
+ * enough members have the requested role, members that another fault targets at the same time are avoided.
  */
 export async function findVictims(
   fault: PlannedMemberFault | PlannedRequest,
@@ -66,7 +66,7 @@ export async function findVictims(
   return `${wanted} could not be found before the measure phase ended: ${seen}`;
 }
 
-/** Tells if another fault hits the member now, or names it and may last at the same time. */
+/** Returns whether another fault is active on the member, or targets it by ordinal and may overlap this fault. */
 function isWanted({ pod, ordinal }: Endpoint, fault: PlannedFault, { hit, spec }: FaultContext): boolean {
   const span = ({ atMs, forMs = 0 }: PlannedFault) => ({ at: atMs, for: forMs });
   return (

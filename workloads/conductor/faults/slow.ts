@@ -4,13 +4,13 @@ import type { ContainerCpu, Pod } from "../pod.ts";
 import { type Evidence, endByCrash, type FaultContext, type FaultProgram, observe } from "./context.ts";
 
 const pollMs = 200;
-/** A kubelet changes a container that runs within seconds. */
+/** The timeout for a CPU change. A kubelet normally resizes a running container within seconds. */
 const applyLimitMs = 30_000;
 
 /**
- * Bounds the CPU of the members' containers for a while. They go on running: the pod's `resize` changes their limits,
- * Kubernetes 1.33 or later. It is proved when the pod's status, which the kubelet writes, has the limit that was asked
- * for, and then the old one, and the member was not started again meanwhile.
+ * Limits the CPU of the members' containers temporarily without restarting them, using the pod `resize` subresource
+ * (Kubernetes 1.33 or later). The fault is verified when the pod status shows the requested limit and then the original
+ * limit, and the member has not restarted in between.
  */
 export const slow: FaultProgram = {
   act: async (context, evidence, pods) => {
@@ -27,7 +27,8 @@ export const slow: FaultProgram = {
     }
     await untilApplied(context, evidence, "goneAtMs", () => cpu, endsAtMs);
     await sleep(Math.max(0, endsAtMs - context.now()), undefined, { signal: context.over }).catch(() => undefined);
-    // A conductor that was started again comes by here for faults that are over; the CPU may be another fault's by now.
+    // A restarted conductor also runs this for finished faults. Skip restored members, because another fault may now
+    // limit their CPU.
     const slowed = evidence.members.filter(({ readyAtMs }) => readyAtMs === null);
     await Promise.all(slowed.map((member) => release(context, evidence, member)));
     await untilApplied(context, evidence, "readyAtMs", ({ limit }) => limit, context.now() + applyLimitMs);
@@ -48,7 +49,7 @@ async function bound(context: FaultContext, evidence: Evidence, pod: Pod): Promi
   }
   member.restarts = pod.restarts;
   member.cpu = above.map(({ container, request, limit }) => ({ container, request, limit }));
-  await context.save(evidence); // whoever ends the fault has to know what there was
+  await context.save(evidence); // Save the original limits first, so that a restarted conductor can restore them.
   await resize(
     context,
     evidence,
@@ -57,7 +58,10 @@ async function bound(context: FaultContext, evidence: Evidence, pod: Pod): Promi
   );
 }
 
-/** A pod keeps its quality of service: requests that were below the limit stay below it. */
+/**
+ * Returns the reduced CPU settings. A request that was below the limit stays below it, which preserves the pod's QoS
+ * class.
+ */
 function lowered({ container, request, limit }: ContainerCpu, cpu: number): ContainerCpu {
   const below = request === null ? null : Math.min(request, cpu / 2);
   return { container, request: request === limit ? cpu : below, limit: cpu };
@@ -68,7 +72,7 @@ async function release(context: FaultContext, evidence: Evidence, member: Member
   while (!(await resize(context, evidence, member, member.cpu ?? [])) && context.now() < untilMs) await sleep(pollMs);
 }
 
-/** @returns whether the API server took it */
+/** Resizes the CPU of a member's containers. Returns whether the API server accepted the change. */
 async function resize(
   context: FaultContext,
   evidence: Evidence,
@@ -85,7 +89,9 @@ async function resize(
   }
 }
 
-/** Notes when the status of each member's pod has the limits that are wanted. */
+/**
+ * Waits until the status of each member's pod shows the expected CPU limits, and records the time in the field `mark`.
+ */
 async function untilApplied(
   context: FaultContext,
   evidence: Evidence,
@@ -98,7 +104,8 @@ async function untilApplied(
     evidence.members.filter((member) => member.cpu !== undefined && member[mark] === null && !restarted.has(member));
   while (waiting().length > 0 && context.now() < untilMs) {
     for (const member of waiting()) {
-      const pod = await context.kubernetes.pod(context.spec.pods.namespace, member.pod).catch(() => undefined); // asked again
+      // On an error, retry at the next poll.
+      const pod = await context.kubernetes.pod(context.spec.pods.namespace, member.pod).catch(() => undefined);
       if (pod === undefined) continue;
       if (pod.uid !== member.uid || pod.restarts !== (member.restarts ?? pod.restarts)) {
         restarted.add(member);

@@ -6,12 +6,13 @@ import { kill } from "./kill.ts";
 import { deleteClaims, findNewClaims, hasNewClaims } from "./wipe.ts";
 
 const pollMs = 200;
-/** Time to replace the pod and its volumes before the load. */
+/** The timeout for replacing the pod and its volumes before the load. */
 const replaceLimitMs = 90_000;
 
 /**
- * Starts members in the middle of a run. Before the load, each gets an empty volume and a new pod that is held down. The proof is the
- * new volume, the hold that was still in force at the planned time, and the member's readiness afterwards.
+ * Starts members in the middle of a run. Before the load, each member gets an empty volume and a new pod that an init
+ * container blocks. The fault is verified by the new volume, by the pod still being blocked at the planned time, and by
+ * the member becoming ready.
  */
 export const start: FaultProgram = {
   holdBack,
@@ -26,7 +27,7 @@ export const start: FaultProgram = {
     await context.save(evidence);
   },
   follow: async (context, evidence, watch) => {
-    await releaseUnstarted(context, [evidence]); // The conductor may have restarted in the middle of the act.
+    await releaseUnstarted(context, [evidence]); // The conductor may have restarted while `act` was running.
     await kill.follow(context, evidence, watch);
   },
   hit: ({ down, readyAtMs }) => down?.fromMs != null && down.untilMs !== null && readyAtMs !== null,

@@ -16,7 +16,7 @@ export interface UpgradeContext extends Omit<FaultContext, "kubernetes"> {
   readonly outgrown: Outgrown;
 }
 
-/** A member's pod, and its place in the StatefulSet that it is of. */
+/** A member's pod, its StatefulSet and its index in that StatefulSet. */
 interface Place {
   readonly pod: string;
   readonly set: string;
@@ -24,12 +24,14 @@ interface Place {
 }
 
 /**
- * Gives members another version, one after the other, as `kubectl rollout` does: each is replaced when all others are ready,
- * and has to be ready before the next one. A member that does not start ends it; the others keep their version.
+ * Performs a rolling upgrade of the members, like `kubectl rollout`. Each member is replaced when all others are ready,
+ * and must be ready before the next one is replaced. If a member fails to start, the upgrade stops and the rest keep
+ * their version.
  *
- * The StatefulSet has the new template from the start on. Its partition says which pods have it, also when a fault kills them.
+ * The StatefulSet gets the new template at the start. Its partition determines which pods use it, even if a fault kills
+ * them.
  *
- * @param earlier Evidence kept by a conductor that was stopped in the middle; members that it has upgraded are left alone
+ * @param earlier The evidence saved before a conductor restart. Members that were already upgraded are skipped.
  */
 export async function upgrade(
   fault: PlannedUpgrade,
@@ -47,7 +49,7 @@ export async function upgrade(
   });
 }
 
-/** The members that are there, last ones first. */
+/** Returns the StatefulSet position of each planned pod that exists, last member first. */
 async function placesOf({ pods }: PlannedUpgrade, { kubernetes, spec }: UpgradeContext): Promise<Place[]> {
   const found = await Promise.all(pods.map((pod) => kubernetes.pod(spec.pods.namespace, pod)));
   return found.flatMap((pod) => {
@@ -58,7 +60,7 @@ async function placesOf({ pods }: PlannedUpgrade, { kubernetes, spec }: UpgradeC
 
 class Rollout {
   readonly #fault: PlannedUpgrade;
-  /** A member that is replaced later would be after the load. */
+  /** The deadline for starting to replace a member. After it, the load has ended. */
   readonly #latestAtMs: number;
   readonly #context: UpgradeContext;
   readonly #evidence: Evidence;
@@ -80,7 +82,7 @@ class Rollout {
     if (evidence.actedAtMs !== null) this.#noteLeader = leaderNotes(evidence, context, watch);
   }
 
-  /** Gives the StatefulSets the new version, which no pod has yet. */
+  /** Sets the new template on the StatefulSets, with a partition that does not update any pod yet. */
   async offer(places: readonly Place[]): Promise<void> {
     const { kubernetes, spec } = this.#context;
     const { namespace } = spec.pods;
@@ -97,7 +99,11 @@ class Rollout {
     }
   }
 
-  /** @throws Error with the reason when the member does not serve with the new version */
+  /**
+   * Upgrades one member and waits until it is ready.
+   *
+   * @throws Error if the member does not become ready with the new version
+   */
   async replace({ pod: name, set, index }: Place, all: readonly Place[]): Promise<void> {
     const { kubernetes, spec, outgrown } = this.#context;
     const { namespace } = spec.pods;
@@ -123,7 +129,8 @@ class Rollout {
     const format = await outgrown.formatOf(name);
     await this.#until(`${name} could not be replaced`, async () => {
       await kubernetes.changeStatefulSet(namespace, set, { spec: partition(index) });
-      // Kubernetes may wait for a member that is not ready, which one of a broken version never is.
+      // Kubernetes may wait for an unready pod before replacing it, and a pod with a broken version never becomes
+      // ready.
       if (before?.ready === false && before.revision !== revision) await kubernetes.delete(namespace, before);
       return done;
     });
@@ -159,10 +166,10 @@ class Rollout {
   }
 
   /**
-   * Tries something until it succeeds.
+   * Retries an operation until it succeeds.
    *
-   * @param attempt Answers with a text where there is a reason to wait
-   * @throws Error with the last reason
+   * @param attempt Returns the result, or a string with the reason to retry
+   * @throws Error with the last reason if the deadline passes or the run ends
    */
   async #until<Found extends object>(
     what: string,
@@ -174,7 +181,7 @@ class Rollout {
     while (!over.aborted && now() < limitMs) {
       const found = await attempt().catch((error: unknown) => {
         if (error instanceof DoesNotStart) throw error;
-        return messageOf(error); // the API server is asked again
+        return messageOf(error); // Retry after an API server error.
       });
       await this.#noteLeader();
       if (typeof found !== "string") return found;
@@ -187,10 +194,10 @@ class Rollout {
 
 const done = {};
 
-/** A member will not serve with its new version, however long somebody waits. */
+/** A member cannot start with its new version, so waiting longer is pointless. */
 class DoesNotStart extends Error {}
 
-/** Pods from this index on have the new version. */
+/** Returns the update strategy that gives the new version to pods at or above this index. */
 const partition = (index: number) => ({
   updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: index } },
 });

@@ -3,9 +3,9 @@ import { type Evidence, type FaultContext, type FaultProgram, type Means, observ
 import { kill } from "./kill.ts";
 
 /**
- * Has members come back with empty disks: the claims on their volumes are deleted, and then they are killed. A claim goes with the
- * last pod that uses it, and the StatefulSet makes another one for the next pod. It is proved like a kill, and by the new claims'
- * UIDs.
+ * Restarts members with empty disks by deleting their PersistentVolumeClaims and then killing them. A claim is removed
+ * once no pod uses it, and the StatefulSet creates a new one for the next pod. The fault is verified like a kill, and
+ * by the UIDs of the new claims.
  */
 export const wipe: FaultProgram = {
   act: async (context, evidence, pods, watch) => {
@@ -42,7 +42,7 @@ export async function deleteClaims(
   try {
     const uids = await kubernetes.claims(spec.pods.namespace, names);
     member.claims = [...uids].map(([name, uid]) => ({ name, uid, newUid: null }));
-    await context.save(evidence); // whoever proves the fault has to know what there was
+    await context.save(evidence); // Save the old UIDs first, because verification needs them after a conductor restart.
     for (const { name } of member.claims) await kubernetes.deleteClaim(spec.pods.namespace, name);
     observe(evidence, context, `the volumes of ${member.pod} go with it: ${names.join(", ") || "it has none"}`);
   } catch (error) {
@@ -55,7 +55,8 @@ export async function findNewClaims(context: Means, evidence: Evidence): Promise
     const { claims = [] } = member;
     if (claims.every(isNew)) continue;
     const names = claims.map(({ name }) => name);
-    const uids = await context.kubernetes.claims(context.spec.pods.namespace, names).catch(() => new Map()); // told as not proved
+    // After an error, the fault is reported as unverified.
+    const uids = await context.kubernetes.claims(context.spec.pods.namespace, names).catch(() => new Map());
     member.claims = claims.map((claim) => ({ ...claim, newUid: uids.get(claim.name) ?? null }));
   }
 }

@@ -3,7 +3,10 @@ import { createInterface } from "node:readline";
 import { z } from "zod";
 import type { LinkShape } from "../../../schema/links/links.ts";
 
-/** State that an agent is to bring about on its node; see nodes/fault-agent/README.md for all of the protocol. */
+/**
+ * The desired link state of one pod, which the agent on its node applies. See nodes/fault-agent/README.md for the
+ * protocol.
+ */
 export interface WantedPod {
   readonly pod: string;
   readonly uid: string;
@@ -13,7 +16,7 @@ export interface WantedPod {
   /** Incoming links that differ from their sender's group, by the sender's address. */
   readonly links: readonly (LinkShape & { readonly from: string })[];
   readonly probes: {
-    /** Number that marks the packets; an agent keeps the counts of each period apart. */
+    /** The period number that tags the probe packets. The agent counts each period separately. */
     readonly period: number;
     readonly perSecond: number;
     readonly to: readonly { readonly address: string; readonly trainBytes: number }[];
@@ -24,14 +27,14 @@ const hello = z.object({ node: z.string(), problem: z.string().nullable() });
 const setReply = z.object({ problems: z.record(z.string(), z.string()) });
 const reportReply = z.object({
   cpuMs: z.number(),
-  /** Pods that it could not ask, or has given up since the last report, and why. */
+  /** The error for each pod that the agent could not query or has stopped managing since the last report. */
   problems: z.record(z.string(), z.string()),
   pods: z.record(
     z.string(),
     z.object({
-      /** Probes sent since the pod was taken on, by address and period. */
+      /** The number of probes sent since the agent started managing the pod, by address and period. */
       sent: z.record(z.string(), z.record(z.string(), z.int())),
-      /** Probes that came since the last report. */
+      /** The probes received since the last report. */
       received: z.array(
         z.object({ from: z.string(), period: z.int(), sequence: z.array(z.int()), us: z.array(z.number()) }),
       ),
@@ -46,12 +49,18 @@ export type AgentReport = z.output<typeof reportReply>;
 const replySchema = z.looseObject({ id: z.int(), error: z.string().optional() });
 type Reply = z.output<typeof replySchema>;
 
-/** An agent that does not answer for so long hangs, or its node does. */
+/** If an agent does not respond within this time, the agent or its node is considered hung. */
 const answerLimitMs = 10_000;
-/** An agent releases all links when it hears nothing for 10 s. The API server may keep a busy conductor waiting as long. */
+/**
+ * The heartbeat interval. An agent restores all links after 10 s without a message, and a slow API server can stall the
+ * conductor that long.
+ */
 const beatMs = 2_000;
 
-/** A connection to the agent of one node. Links are as they were before as soon as it ends, whoever ends it. */
+/**
+ * A connection to the fault agent of one node. The agent restores all links as soon as either side closes the
+ * connection.
+ */
 export class AgentConnection {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, (reply: Reply | Error) => void>();
@@ -67,14 +76,16 @@ export class AgentConnection {
     const fail = ({ message }: Error): void => this.#end(message);
     createInterface({ input: socket })
       .on("line", (line) => this.#take(line))
-      .on("error", fail); // it repeats the socket's
+      .on("error", fail); // The readline interface re-emits the socket's errors.
     socket.on("error", fail);
     socket.on("close", () => this.#end("the connection ended"));
   }
 
   /**
-   * @param isForMember It is for a fault of one member, and not for links
-   * @throws Error when there is no agent, it refuses the token, or its node cannot change links
+   * Connects to an agent and authenticates.
+   *
+   * @param isForMember Whether the connection is for a member fault rather than for link faults
+   * @throws Error if there is no agent, the agent rejects the token, or its node cannot change links
    */
   static async open(address: string, port: number, token: string, isForMember = false): Promise<AgentConnection> {
     const agent = new AgentConnection(address, port);
@@ -95,16 +106,16 @@ export class AgentConnection {
     return this.#node;
   }
 
-  /** Resolves with the reason when the connection is gone. */
+  /** Resolves with the reason when the connection closes. */
   get closed(): Promise<string> {
     return this.#closed.promise;
   }
 
   /**
-   * Has the links of these pods, and of no others, be as given.
+   * Applies the given link state to these pods and restores the links of all other pods.
    *
    * @param groups The addresses of each group of senders
-   * @returns what could not be done, by pod
+   * @returns the error for each pod whose links could not be changed
    */
   async set(
     pods: readonly WantedPod[],

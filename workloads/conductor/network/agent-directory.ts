@@ -3,18 +3,21 @@ import { messageOf, nameSome } from "../../../schema/errors.ts";
 import { AgentConnection } from "./agent-connection.ts";
 
 export interface AgentService {
-  /** Resolves to the addresses of all agents. */
+  /** A DNS name that resolves to the addresses of all agents. */
   readonly host: string;
   readonly port: number;
 }
 
-/** Finds the agent of a node. It asks all unknown addresses at once, so an agent of another node that hangs delays nothing. */
+/**
+ * Finds the agent of a node. It queries all unknown addresses concurrently, so a hung agent on another node causes no
+ * delay.
+ */
 export class AgentDirectory {
   readonly #service: AgentService;
   readonly #token: string;
-  /** By node. */
+  /** The agent addresses by node name. */
   readonly #addresses = new Map<string, string>();
-  /** Requests for the node of an address that are in progress. */
+  /** The in-flight queries for an agent's node name, by address. */
   readonly #asking = new Map<string, Promise<string>>();
 
   constructor(service: AgentService, token: string) {
@@ -23,8 +26,10 @@ export class AgentDirectory {
   }
 
   /**
-   * @param isForMember The connection is for a fault of one member, and not for links
-   * @throws Error if the node has no agent, or its agent refuses
+   * Connects to the agent of a node.
+   *
+   * @param isForMember Whether the connection is for a member fault rather than for link faults
+   * @throws Error if the node has no agent, or its agent rejects the connection
    */
   async connect(node: string, isForMember: boolean): Promise<AgentConnection> {
     const open = async (address: string) => {
@@ -34,7 +39,8 @@ export class AgentDirectory {
       throw new Error(`the agent at ${address} is on ${agent.node}, not on ${node}`);
     };
     const known = this.#addresses.get(node);
-    const agent = known === undefined ? undefined : await open(known).catch(() => undefined); // it may have been replaced
+    // The agent may have been replaced.
+    const agent = known === undefined ? undefined : await open(known).catch(() => undefined);
     if (agent !== undefined) return agent;
     if (this.#addresses.get(node) === known) this.#addresses.delete(node);
     return await open(await this.#find(node));

@@ -3,7 +3,7 @@ import type { NetworkEvidence } from "../../../schema/links/links.ts";
 import type { AgentConnection, AgentReport, WantedPod } from "./agent-connection.ts";
 import type { AgentDirectory } from "./agent-directory.ts";
 
-/** A pod as its agent is to have it, and the node that this agent is on. */
+/** The desired link state of a pod, and the node whose agent applies it. */
 interface Placed {
   readonly node: string;
   readonly wanted: WantedPod;
@@ -11,7 +11,9 @@ interface Placed {
 
 type Lost = (node: string, reason: string) => void;
 
-/** The agents of the nodes that have members, as far as they can be reached. No request waits for any other node. */
+/**
+ * The connections to the reachable agents on nodes that run members. No request waits for an agent on any other node.
+ */
 export class Agents {
   readonly #directory: AgentDirectory;
   readonly #lost: Lost;
@@ -19,10 +21,10 @@ export class Agents {
   /** The nodes that had pods in the last request. */
   #occupied: ReadonlySet<string> = new Set();
   readonly #usage = new Map<string, NetworkEvidence["agents"][number]>();
-  /** By node, why its agent could not be connected to. */
+  /** Why the connection to each node's agent failed. */
   readonly #refusals = new Map<string, string>();
 
-  /** @param lost Called when a connection ends, which undoes all changes of that agent */
+  /** @param lost Called when a connection closes, which reverts all changes of that agent */
   constructor(directory: AgentDirectory, lost: Lost) {
     this.#directory = directory;
     this.#lost = lost;
@@ -37,9 +39,9 @@ export class Agents {
   }
 
   /**
-   * Connects to agents that are new, or were started again.
+   * Connects to the agents of nodes that have no connection, such as new or restarted agents.
    *
-   * @returns true when there were some
+   * @returns whether any connection was opened
    */
   async find(nodes: readonly string[]): Promise<boolean> {
     const missing = [...new Set(nodes)].filter((node) => !this.#connections.has(node));
@@ -50,7 +52,7 @@ export class Agents {
    * Sends each agent the links of its node's pods.
    *
    * @param groups The addresses that the pods' `groups` refer to
-   * @returns what could not be done, by pod
+   * @returns the error for each pod whose links could not be changed
    */
   async set(pods: readonly Placed[], groups: readonly (readonly string[])[]): Promise<Map<string, string>> {
     const failed = new Map(
@@ -71,7 +73,7 @@ export class Agents {
     return failed;
   }
 
-  /** Counts of each agent since the last time. */
+  /** Returns each agent's probe counts since its last report. */
   async report(): Promise<(AgentReport & { readonly node: string })[]> {
     const reports: (AgentReport & { readonly node: string })[] = [];
     await this.#askOccupied(async (agent) => {
@@ -85,7 +87,7 @@ export class Agents {
     return reports;
   }
 
-  /** Has all links be as the cluster made them; false where it is not known to have come to that. */
+  /** Restores all links and closes the connections. Returns false if any agent did not confirm the restore. */
   async release(): Promise<boolean> {
     const ends = await Promise.allSettled(this.#inUse.map((agent) => agent.set([])));
     for (const agent of this.#connections.values()) agent.close();
@@ -112,7 +114,10 @@ export class Agents {
     }
   }
 
-  /** An agent that does not answer counts as lost, which is reported when its connection has ended. */
+  /**
+   * Sends a request to each agent that has pods. If it fails, the connection is closed, which reports the agent as
+   * lost.
+   */
   async #askOccupied(ask: (agent: AgentConnection) => Promise<void>): Promise<void> {
     await Promise.all(this.#inUse.map((agent) => ask(agent).catch(() => agent.close())));
   }

@@ -9,7 +9,7 @@ import { AgentDirectory } from "./agent-directory.ts";
 /** A new agent needs time to pull its image, and the cluster's DNS may cache the absence of its address for 30 s. */
 const usualLimitMs = 60_000;
 const pauseMs = 500;
-/** A shorter wait is normal, and is not shown. */
+/** Waits shorter than this are normal and are not shown to the user. */
 const quietMs = 5_000;
 
 interface Waiting {
@@ -20,10 +20,10 @@ interface Waiting {
 }
 
 /**
- * Waits until the nodes of the members that faults need have an agent. The deployment does not wait for the agents, because one
- * full or broken node without members would block it.
+ * Waits until an agent is running on the node of every member that a fault may target. The deployment does not wait for
+ * the agents, because one full or broken node without members would block it.
  *
- * @returns why the run cannot start; undefined if it can
+ * @returns the reason why the run cannot start, or undefined if it can
  */
 export async function awaitAgents(
   spec: RunSpec,

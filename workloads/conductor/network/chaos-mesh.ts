@@ -5,9 +5,9 @@ import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import type { Labels, NetworkChaosState } from "../kubernetes-objects.ts";
 
-/** Chaos Mesh needs a second or two; when it needs longer than this, it cannot. */
+/** The timeout for a change. Chaos Mesh normally needs a second or two, so a longer wait means that it has failed. */
 const patienceMs = 30_000;
-/** Chaos Mesh ends a fault by itself after so much longer, in case that the conductor is gone. */
+/** Chaos Mesh ends a fault this long after its planned end, in case the conductor has died. */
 const overtimeMs = 60_000;
 const pollMs = 200;
 const runLabel = "orrery.dev/run-id";
@@ -15,7 +15,10 @@ const faultLabel = "orrery.dev/fault";
 
 type Api = Pick<Kubernetes, "createNetworkChaos" | "networkChaos" | "deleteNetworkChaos">;
 
-/** Changes links by resources of Chaos Mesh, in clusters that have it and forbid agents of Orrery's own. */
+/**
+ * Injects link faults through Chaos Mesh resources, for clusters that have Chaos Mesh and do not allow Orrery's fault
+ * agents.
+ */
 export class ChaosMesh {
   readonly #spec: Pick<RunSpec, "run" | "pods" | "faults">;
   readonly #kubernetes: Api;
@@ -26,9 +29,9 @@ export class ChaosMesh {
   }
 
   /**
-   * Has a fault be on links, and waits until it is on all of them.
+   * Applies a fault to links and waits until it is active on all of them.
    *
-   * @throws Error with the reason Chaos Mesh gives when it does not come to that; the links are then as before
+   * @throws Error with the reason from Chaos Mesh if the injection fails. The links are restored first.
    */
   async put(fault: number, links: readonly Link[], shape: LinkShape): Promise<void> {
     const { run, pods, faults } = this.#spec;
@@ -53,17 +56,20 @@ export class ChaosMesh {
     }
   }
 
-  /** Takes a fault off its links again, and waits until it is off all of them. */
+  /** Removes a fault and waits until all of its links are restored. */
   async lift(fault: number): Promise<void> {
     await this.#remove({ [runLabel]: this.#spec.run, [faultLabel]: String(fault) });
   }
 
-  /** Takes all faults off, those of earlier runs too. */
+  /** Removes all faults, including those of earlier runs. */
   async clear(): Promise<void> {
     await this.#remove({ [runLabel]: undefined });
   }
 
-  /** Chaos Mesh keeps an object until its links are as before. */
+  /**
+   * Deletes the matching resources and waits until they are gone. Chaos Mesh keeps a resource until its links are
+   * restored.
+   */
   async #remove(labels: Labels): Promise<void> {
     await this.#kubernetes.deleteNetworkChaos(this.#spec.pods.namespace, labels);
     await this.#until(labels, "has not restored all links", (all) => all.length === 0);
@@ -84,9 +90,9 @@ export class ChaosMesh {
 }
 
 /**
- * Specs of the NetworkChaos objects that give links a shape: one for all senders with the same receivers.
+ * Returns the NetworkChaos specs that apply a shape to links. Senders with the same receivers share one spec.
  *
- * @param forMs Chaos Mesh ends it by itself after this time, whatever becomes of the conductor.
+ * @param forMs The time after which Chaos Mesh ends the fault, even if the conductor has died
  */
 export function networkChaos(namespace: string, links: readonly Link[], shape: LinkShape, forMs: number): object[] {
   const receivers = [...Map.groupBy(links, ({ from }) => from)].map(
@@ -106,7 +112,10 @@ export function networkChaos(namespace: string, links: readonly Link[], shape: L
 const ms = (value: number): string => `${value}ms`;
 const percent = (share: number): string => String(Math.round(share * 1e6) / 1e4);
 
-/** The kernel's netem does the rest; packets that are to come late are those that it does not send ahead. */
+/**
+ * Converts a link shape to a NetworkChaos action. netem reorders by sending a share of packets immediately and delaying
+ * the rest, so its `reorder` value is the complement of the shape's.
+ */
 function actionOf({ cut, delayMs, jitterMs, loss, duplicate, reorder, reorderMs, bitsPerSecond }: LinkShape): object {
   if (cut) return { action: "partition" };
   const correlation = "0";

@@ -3,7 +3,7 @@ import type { LinkChoice, LinkEnd } from "../../../schema/links/links.ts";
 import { isPlace, placeText } from "../../../schema/placement/zones.ts";
 import { type Random, shuffled } from "../../core/random.ts";
 
-/** A member as the choice of links sees it. */
+/** The attributes of a member that link selection uses. */
 export interface Candidate {
   readonly pod: string;
   readonly ordinal: number;
@@ -11,9 +11,9 @@ export interface Candidate {
 }
 
 /**
- * Names the links that a fault is on.
+ * Selects the links that a fault applies to.
  *
- * @returns the links, or why there are none now: a role may find its holder later
+ * @returns the links, or the reason why none can be selected yet. A member may take the requested role later.
  */
 export function chooseLinks(choice: LinkChoice, members: readonly Candidate[], random: Random): LinkSet | string {
   if (typeof choice === "string") return patterns[choice](members, random);
@@ -53,7 +53,9 @@ const podsOf = (group: Group): string[] => group.map(({ pod }) => pod);
 const across = ([from, to]: readonly [Group, Group], bothWays: boolean): LinkSet =>
   new LinkSet({ from: podsOf(from), to: podsOf(to), bothWays });
 
-/** The members at both ends; "others" are those that are not at the one that names some. */
+/**
+ * Resolves both ends of a link selection to members. "others" means all members that the opposite end does not select.
+ */
 function ends(
   [one, other]: readonly [LinkEnd, LinkEnd],
   members: Group,
@@ -68,7 +70,7 @@ function ends(
   return [first ?? rest, second ?? rest];
 }
 
-/** Undefined for "others". */
+/** Returns the members that one end selects, undefined for "others", or an error message. */
 function named(end: LinkEnd, members: Group, random: Random): Group | string | undefined {
   if (end === "others") return undefined;
   if (isPlace(end)) return `the members in ${placeText(end)} are not known`;

@@ -17,25 +17,29 @@ import { Period, probeRate } from "./period.ts";
 import { ProbeSample } from "./probe-sample.ts";
 
 const tickMs = 500;
-/** Ticks after which agents are told again what they know: a pod's network may have been made anew. */
+/** The desired state is resent to the agents after this many ticks, because a pod's network may have been recreated. */
 const reminderTicks = 10;
 
 export interface LinkDependencies {
   readonly spec: RunSpec;
   readonly agents: NonNullable<RunSpec["linkAgents"]>;
-  /** Returns the pods of the network that have an address. @throws Error if their state is not known */
+  /**
+   * Returns the pods of the network that have an IP address.
+   *
+   * @throws Error if their state is unknown
+   */
   readonly placedPods: () => Promise<readonly PlacedPod[]>;
-  /** There where it changes links and agents only measure them. */
+  /** Set if Chaos Mesh changes the links and the agents only measure them. */
   readonly chaosMesh?: Pick<ChaosMesh, "put" | "lift" | "clear"> | undefined;
-  /** Agents obey those who know it. */
+  /** The token that authenticates the conductor to the agents. */
   readonly token: string;
-  /** ms since 1970. */
+  /** Returns the current time in ms since the Unix epoch. */
   readonly now: () => number;
 }
 
 /**
- * Has agents, one on each node, change the links between members, and keeps what their probes see. Changes that are in
- * force at the same time add up. Pods that are replaced get the links of those before them.
+ * Controls the links between members through one agent per node, and records the agents' probe results. Faults that are
+ * active at the same time are combined. A replacement pod gets the same link state as the pod that it replaces.
  */
 export class LinkControl {
   readonly #dependencies: LinkDependencies;
@@ -45,23 +49,23 @@ export class LinkControl {
   readonly #failures = new Failures();
   readonly #problems: NetworkEvidence["problems"] = [];
   readonly #periods: Period[] = [];
-  /** A state of links is whole before the next one comes. */
+  /** Serializes the changes, so that each link state is fully applied before the next one. */
   readonly #turns = new OneAfterTheOther();
   readonly #ended = new AbortController();
-  /** Changes that an earlier conductor left to Chaos Mesh are undone. */
+  /** Resolves when the Chaos Mesh faults that an earlier conductor left behind have been removed. */
   readonly #cleared: Promise<unknown>;
   readonly #following: Promise<void>;
-  /** The members' pods, as they were last listed. */
+  /** The members' pods from the latest listing. */
   #pods = new Map<string, PlacedPod>();
-  /** Since when they could not be listed. */
+  /** The time since which listing the pods has failed. */
   #unlistedSinceMs: number | undefined;
-  /** UIDs of pods that their agents have taken on. Before that, a pod's links are as the cluster made them. */
+  /** The UIDs of the pods that an agent manages. The links of all other pods are unmodified. */
   readonly #held = new Set<string>();
-  /** Changes by Chaos Mesh that are on their way: nobody knows which links have them. */
+  /** The number of Chaos Mesh changes in progress. While there are any, the state of the links is unknown. */
   #unsettled = 0;
   #evidence: Promise<NetworkEvidence> | undefined;
 
-  /** Begins to measure links as they are. Agents that are not there yet are waited for, and their absence is noted. */
+  /** Starts measuring the unmodified links. Missing agents are recorded as problems and connected when they appear. */
   constructor(dependencies: LinkDependencies) {
     const { agents, token } = dependencies;
     this.#dependencies = dependencies;
@@ -75,34 +79,34 @@ export class LinkControl {
     this.#following = this.#follow();
   }
 
-  /** Gives links the shapes of the run's profile, if it has one. */
+  /** Applies the run's link profile, if it has one. */
   async applyProfile(): Promise<void> {
     if (this.#dependencies.agents.profile === undefined) return;
     await this.#change(() => this.#links.applyProfile());
   }
 
-  /** False while a fault cuts two members off from each other, be it in one direction only. */
+  /** Returns false while a fault cuts the link between two members in at least one direction. */
   connects(one: string, other: string): boolean {
     return this.#links.connects(one, other);
   }
 
   /**
-   * Puts a fault on links.
+   * Applies a fault to links.
    *
-   * @returns when it was in force everywhere, and what could not be done
+   * @returns the time at which the fault was active on all links, and any errors
    */
   async put(fault: number, links: LinkSet, shape: LinkShape): Promise<Changed> {
     await this.#byChaosMesh((chaosMesh) => chaosMesh.put(fault, [...links], shape));
     return await this.#change(() => this.#links.put(fault, links, shape));
   }
 
-  /** Takes a fault off its links again. */
+  /** Removes a fault from its links. */
   async lift(fault: number): Promise<Changed> {
     await this.#byChaosMesh((chaosMesh) => chaosMesh.lift(fault));
     return await this.#change(() => this.#links.lift(fault));
   }
 
-  /** Leaves all links as the cluster made them, and tells what was seen. */
+  /** Restores all links and returns the collected evidence. */
   end(): Promise<NetworkEvidence> {
     this.#evidence ??= this.#end();
     return this.#evidence;
@@ -131,7 +135,7 @@ export class LinkControl {
     });
   }
 
-  /** Has Chaos Mesh change links, if it does that here. */
+  /** Applies a change through Chaos Mesh. Does nothing if the run does not use Chaos Mesh. */
   async #byChaosMesh(act: (chaosMesh: NonNullable<LinkDependencies["chaosMesh"]>) => Promise<void>): Promise<void> {
     const { chaosMesh } = this.#dependencies;
     if (chaosMesh === undefined) return;
@@ -148,7 +152,7 @@ export class LinkControl {
     }
   }
 
-  /** Has Chaos Mesh undo all it did, if it did anything; false when it does not come to that. */
+  /** Removes all Chaos Mesh faults, if the run uses Chaos Mesh. Returns false if that fails. */
   async #clear(): Promise<boolean> {
     try {
       await this.#dependencies.chaosMesh?.clear();
@@ -159,7 +163,10 @@ export class LinkControl {
     }
   }
 
-  /** Probes rest while links change, so that each belongs to one state of them. */
+  /**
+   * Applies a change to the links. Probes are paused during the change, so that each probe belongs to exactly one link
+   * state.
+   */
   #change(act: () => void): Promise<Changed> {
     return this.#turns.do(async () => {
       this.#endPeriod();
@@ -169,7 +176,7 @@ export class LinkControl {
       const atMs = this.#dependencies.now();
       this.#beginPeriod(atMs);
       await this.#push();
-      if (!this.#failures.isEmpty) await this.#findPods(); // they may have been deleted since
+      if (!this.#failures.isEmpty) await this.#findPods(); // The failed pods may have been deleted.
       const problems = this.#failures.told(atMs, (pod, lasts) => {
         const { uid = "", isLeaving = true } = this.#pods.get(pod) ?? {};
         return !isLeaving && (this.#held.has(uid) || lasts);
@@ -195,18 +202,20 @@ export class LinkControl {
           if (tick % 2 === 0) await this.#collect();
         })
         .catch((error: unknown) => this.#note(messageOf(error)));
-      await sleep(tickMs, undefined, { signal: this.#ended.signal }).catch(() => undefined); // the loop ends
+      // The signal also ends the loop.
+      await sleep(tickMs, undefined, { signal: this.#ended.signal }).catch(() => undefined);
     }
   }
 
-  /** @returns true when members' pods are not those they were, or one is being deleted */
+  /** Refreshes the list of member pods. Returns true if it has changed, for example because a pod is being deleted. */
   async #findPods(): Promise<boolean> {
     const { spec, placedPods, agents } = this.#dependencies;
     const members = new Set(spec.endpoints.map(({ pod }) => pod));
     const found = await placedPods().catch((error: unknown) => {
       const nowMs = this.#dependencies.now();
       this.#unlistedSinceMs ??= nowMs;
-      if (nowMs - this.#unlistedSinceMs <= patienceMs) return; // agents hold the links of the pods they know
+      // Agents maintain the links of known pods, so a short outage is harmless.
+      if (nowMs - this.#unlistedSinceMs <= patienceMs) return;
       const what =
         "pods could not be listed, so the links of any pod that was replaced during that time were not changed";
       this.#note(`${what}: ${messageOf(error)}`);
@@ -214,7 +223,7 @@ export class LinkControl {
     if (found === undefined) return false;
     this.#unlistedSinceMs = undefined;
     const placed = found.filter(({ name }) => members.has(name));
-    // Agents that only measure are in each pod, and have its name for that of their node.
+    // Agents that only measure run inside each pod and report the pod's name as their node name.
     const pods = new Map(placed.map((pod) => [pod.name, agents.changedBy ? { ...pod, node: pod.name } : pod]));
     const before = this.#pods;
     this.#pods = pods;
@@ -225,7 +234,7 @@ export class LinkControl {
     return await this.#agents.find([...this.#pods.values()].map(({ node }) => node));
   }
 
-  /** Has agents bring about the links that are wanted now. */
+  /** Sends the current desired link state to the agents. */
   async #push(): Promise<void> {
     const period = this.#periods.at(-1);
     const onlyMeasure = this.#dependencies.agents.changedBy !== undefined;
@@ -255,7 +264,7 @@ export class LinkControl {
     return isOpen ? { period: period.number, perSecond, to } : null;
   }
 
-  /** UIDs of the pods whose links can be measured, by name. */
+  /** Returns the UIDs of the pods whose links can be measured, by pod name. */
   #measurable(): Record<string, string> {
     const pods = [...this.#pods.values()].filter(({ uid, isLeaving }) => this.#held.has(uid) && !isLeaving);
     return Object.fromEntries(pods.map(({ name, uid }) => [name, uid]));
@@ -273,14 +282,14 @@ export class LinkControl {
     this.#periods.at(-1)?.end(this.#dependencies.now(), this.#measurable());
   }
 
-  /** Takes over what agents have counted since the last time. */
+  /** Fetches the probe counts since the agents' last report and adds them to the periods. */
   async #collect(): Promise<void> {
     const names = new Map([...this.#pods].map(([pod, { address }]) => [address, pod]));
     const nowMs = this.#dependencies.now();
     for (const { node, pods, problems } of await this.#agents.report()) {
       for (const [pod, what] of Object.entries(problems)) {
         this.#note(`the agent on ${node} may not have changed the links of ${pod}: ${what}`);
-        this.#failures.add(pod, what, nowMs); // it is told again at the next tick
+        this.#failures.add(pod, what, nowMs); // This makes the next tick resend the link state.
       }
       for (const [name, report] of Object.entries(pods)) {
         const pod = this.#pods.get(name);
@@ -290,7 +299,7 @@ export class LinkControl {
     for (const period of this.#periods) period.finish(this.#dependencies.now());
   }
 
-  /** Each problem is noted once in a period, since it matters only where links were changed. */
+  /** Records a problem once per period, because it matters only for periods in which links were changed. */
   #note(what: string): void {
     const sinceMs = this.#periods.at(-1)?.fromAtMs ?? 0;
     if (this.#problems.some((known) => known.what === what && known.atMs >= sinceMs)) return;
@@ -299,9 +308,9 @@ export class LinkControl {
   }
 }
 
-/** Result of a change to links. */
+/** The result of a change to links. */
 export interface Changed {
-  /** ms since 1970. */
+  /** The time at which the change took effect, in ms since the Unix epoch. */
   readonly atMs: number;
   readonly problems: readonly string[];
 }
