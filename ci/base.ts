@@ -10,10 +10,11 @@ import { git } from "./changes.ts";
 import type { GraphRequest, StackGraph } from "./graphs.ts";
 
 /**
- * Renders the stacks as they were at a commit. The commit is checked out into a temporary folder, where its own code
- * renders its own experiments. A repository without Orrery's code in it has its experiments rendered by this code.
+ * Renders the stacks as they were at a commit. The commit is checked out into a temporary folder and rendered with that
+ * commit's version of Orrery. If the repository does not contain Orrery's source, the running version renders its
+ * experiments.
  *
- * @throws EnvironmentError when git cannot check the commit out, or nothing of it can be rendered
+ * @throws EnvironmentError if git cannot check out the commit, or if the commit cannot be rendered at all
  */
 export async function baseGraphs(project: string, base: string, request: GraphRequest): Promise<StackGraph[]> {
   const folder = await realpath(await mkdtemp(join(tmpdir(), "orrery-base-")));
@@ -36,7 +37,11 @@ export async function baseGraphs(project: string, base: string, request: GraphRe
   }
 }
 
-/** @param others Folders that need other packages than are installed here */
+/**
+ * Renders the stacks of a checkout in a child process.
+ *
+ * @param foldersToInstall Folders whose dependencies differ from those installed in the working tree
+ */
 async function render(there: string, request: GraphRequest, others: readonly string[]): Promise<StackGraph[]> {
   const experiments = request.experiments.filter((file) => existsSync(join(there, file)));
   const isOwn = existsSync(join(there, "stacks/sample.ts"));
@@ -50,7 +55,8 @@ async function render(there: string, request: GraphRequest, others: readonly str
     return await ask();
   }
   const graphs = await ask();
-  if (others.length === 0 || graphs.every(({ error }) => error === undefined)) return graphs; // few experiments need packages
+  // Few experiments need npm packages, so packages are installed only after a failure.
+  if (others.length === 0 || graphs.every(({ error }) => error === undefined)) return graphs;
   try {
     await install(others);
   } catch (error) {
@@ -64,9 +70,10 @@ async function install(folders: readonly string[]): Promise<void> {
 }
 
 /**
- * Gives a checkout the packages that are installed in another one, wherever both ask for the same.
+ * Symlinks the installed `node_modules` folders into another checkout, for each package whose dependencies are the same
+ * in both.
  *
- * @returns the folders of the checkout that ask for others
+ * @returns the folders of that checkout whose dependencies differ
  */
 async function linkPackages(installed: string, tree: string): Promise<string[]> {
   const listed = await git(tree, ["ls-files", "-z", "--", "package.json", "*/package.json"]);
@@ -84,7 +91,7 @@ async function linkPackages(installed: string, tree: string): Promise<string[]> 
   return others;
 }
 
-/** What decides which packages are installed in a folder. */
+/** Returns the contents of a folder's lockfiles, or of its package.json if it has no lockfile. */
 async function wantedPackages(folder: string): Promise<string> {
   const locks = ["package-lock.json", "npm-shrinkwrap.json", "yarn.lock", "pnpm-lock.yaml", "bun.lock"];
   const texts = await Promise.all(locks.map((name) => ifMissing(readFile(join(folder, name), "utf8"), "")));

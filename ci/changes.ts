@@ -5,20 +5,20 @@ import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { experimentSchemaVersion } from "../schema/experiment.ts";
 import { exec, run } from "../toolchain/exec.ts";
 
-/** The two commits a pull request is about, and what lies between them. */
+/** The base and head commits of a pull request, and the files that differ between them. */
 export interface ChangeSet {
-  /** The commit at which the pull request left its base branch; full hashes. */
+  /** The commit at which the pull request diverged from its base branch. Both `base` and `head` are full hashes. */
   readonly base: string;
   readonly head: string;
-  /** Paths relative to the project that differ between them. */
+  /** The changed files, relative to the project. */
   readonly files: readonly string[];
 }
 
 /**
- * Reads the change from git.
+ * Reads the changes between the merge base and HEAD from git.
  *
- * @param base Branch, tag or commit the pull request goes to
- * @throws EnvironmentError when git or the history is missing
+ * @param base The branch, tag or commit that the pull request targets
+ * @throws EnvironmentError if git is not installed or the history is missing
  */
 export async function changesSince(project: string, base: string): Promise<ChangeSet> {
   const fork = await git(project, ["merge-base", base, "HEAD"]);
@@ -27,13 +27,16 @@ export async function changesSince(project: string, base: string): Promise<Chang
   return { base: fork, head, files: listed.split("\0").filter((file) => file !== "") };
 }
 
-/** Files in a folder of a commit, relative to the project. */
+/** Lists the files in a folder at a commit, relative to the project. */
 export async function filesAt(project: string, commit: string, folder: string): Promise<string[]> {
   const listed = await git(project, ["ls-tree", "--name-only", "-z", commit, "--", `${folder}/`]);
   return listed.split("\0").filter((file) => file !== "");
 }
 
-/** Experiments in YAML, or files of another schema, at a commit, relative to the project, wherever they are. */
+/**
+ * Lists all YAML files at a commit that declare the given schema (by default, experiments). Paths are relative to the
+ * project.
+ */
 export async function experimentsAt(
   project: string,
   commit: string,
@@ -50,7 +53,7 @@ export async function experimentsAt(
     .map((name) => name.slice(commit.length + 1));
 }
 
-/** Images with an input among the changed files, each with the inputs that changed. */
+/** Returns the images that have changed build inputs, each with the inputs that changed. */
 export function changedImages(files: readonly string[]): { name: string; because: string[] }[] {
   const copied = files.filter(isCopied);
   const own = Object.entries<ImageSpec>(images).map(([name, spec]) => ({
@@ -86,9 +89,9 @@ function inputsOf(spec: ImageSpec): string[] {
 }
 
 /**
- * Runs git in the project and returns what it printed.
+ * Runs git in the project and returns its standard output.
  *
- * @throws EnvironmentError with git's own message
+ * @throws EnvironmentError with git's error message
  */
 export async function git(project: string, args: readonly string[]): Promise<string> {
   try {
@@ -98,10 +101,10 @@ export async function git(project: string, args: readonly string[]): Promise<str
   }
 }
 
-/** Remedies by what git says. For anything else it names one itself. */
+/** Suggested fixes, by pattern in git's error message. For other errors, git's message already suggests a fix. */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
-    // `merge-base` says nothing where the commits have nothing in common.
+    // `merge-base` prints nothing if the commits have no common ancestor.
     /unknown revision|ambiguous argument|not a valid|unable to resolve|bad (revision|object)|invalid reference|exited with 1:\s*$/i,
     "Check out the whole history (actions/checkout with fetch-depth: 0) and name the base with --base origin/main.",
   ],

@@ -13,7 +13,7 @@ const sample = clusterSettingsSchema.parse({
   ingressAccess: ["203.0.113.0/24"],
 });
 
-/** Outputs that AWS would give resources, as far as other resources are made of them. */
+/** Returns mock values for the AWS outputs that other resources use as inputs. */
 const learned = (type: string): Record<string, unknown> => ({
   arn: `arn:aws:sample:${type}`,
   ...(type === "aws:eks/cluster:Cluster"
@@ -25,7 +25,10 @@ const learned = (type: string): Record<string, unknown> => ({
     : {}),
 });
 
-/** Every resource of a cluster on EKS as `eks/program.ts` makes one, by default with all its parts. */
+/**
+ * Renders every resource that `eks/program.ts` creates for an EKS cluster. The default settings enable all optional
+ * parts.
+ */
 export async function clusterGraph(settings: ClusterSettings = sample): Promise<RenderedResource[]> {
   return await render(() => {
     const provider = new Provider("aws", {

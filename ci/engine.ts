@@ -5,7 +5,10 @@ import { changeOf } from "./graph-diff.ts";
 
 type Step = NonNullable<EngineEvent["resourcePreEvent"]>["metadata"];
 
-/** Steps of the engine that are changes; a replacement's two halves are left out, its `replace` step is not. */
+/**
+ * The Pulumi engine steps that count as changes. A replacement counts once: its separate create and delete steps are
+ * ignored.
+ */
 const kinds: Readonly<Record<string, ResourceChange["kind"]>> = {
   create: "create",
   update: "update",
@@ -13,7 +16,7 @@ const kinds: Readonly<Record<string, ResourceChange["kind"]>> = {
   delete: "delete",
 };
 
-/** The changes that `pulumi preview` announced, from the engine's events. Secret values arrive masked. */
+/** Extracts the planned changes from the engine events of `pulumi preview`. Secret values are already masked. */
 export function engineChanges(events: readonly EngineEvent[]): ResourceChange[] {
   return events.flatMap(({ resourcePreEvent }) => {
     const step = resourcePreEvent?.metadata;
@@ -50,6 +53,6 @@ function stateOf(step: Step, inputs: unknown): RenderedResource | undefined {
   };
 }
 
-/** The engine's own remarks on which values are defaults are no part of the inputs. */
+/** Removes the `__defaults` keys, which the engine adds to mark default values. */
 const withoutDefaults = (inputs: object): RenderedResource["inputs"] =>
   JSON.parse(JSON.stringify(inputs, (key, value) => (key === "__defaults" ? undefined : value)));

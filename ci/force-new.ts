@@ -8,16 +8,20 @@ import structs from "google-protobuf/google/protobuf/struct_pb.js";
 import { EnvironmentError } from "../schema/errors.ts";
 import type { RenderedResource } from "../stacks/render.ts";
 
-/** The changed fields of a resource that make a new object; none where it changes in place. */
+/** Returns the changed fields that force the replacement of a resource. The list is empty for an in-place update. */
 export type ReplacingFields = (before: RenderedResource, after: RenderedResource) => Promise<readonly string[]>;
 
-/** Settings of every cluster target; without a cluster the plugin judges by the inputs alone. */
+/**
+ * The provider settings that all cluster targets share. Without a cluster, the plugin computes the diff from the inputs
+ * alone.
+ */
 const settings = { "kubernetes:config:kubeconfig": "{}", "kubernetes:config:enableConfigMapMutable": "true" };
 
 /**
- * Asks Pulumi's Kubernetes plugin. Resources of other providers are taken to change in place: only their own plugins know.
+ * Starts Pulumi's Kubernetes plugin and passes `use` a function that queries it for fields that force a replacement.
+ * Resources of other providers are assumed to update in place, because only their own plugins could decide that.
  *
- * @param program Path of the plugin
+ * @param program The path of the plugin executable
  */
 export async function withKubernetesPlugin<Result>(
   program: string,
@@ -29,7 +33,7 @@ export async function withKubernetesPlugin<Result>(
       throw new EnvironmentError(`${program} exited with ${code}.`, "Its own message is above.");
     });
     const [port] = await Promise.race([once(createInterface(child.stdout), "line"), ended]);
-    ended.catch(() => undefined); // from here on its answers tell
+    ended.catch(() => undefined); // From here on, a plugin exit surfaces as a failed gRPC call.
     const direct = { "grpc.enable_http_proxy": 0 };
     const client = new services.ResourceProviderClient(`127.0.0.1:${port}`, credentials.createInsecure(), direct);
     const configure = new messages.ConfigureRequest();
@@ -51,11 +55,14 @@ export async function withKubernetesPlugin<Result>(
 type Fields = Readonly<Record<string, unknown>>;
 type Json = Parameters<typeof structs.Struct.fromJavaScript>[0];
 
-/** As it is sent: without undefined fields, and without the annotation that has the plugin look at a cluster. */
+/**
+ * Prepares fields for the plugin: removes undefined values, and the annotation that would make the plugin query a
+ * cluster.
+ */
 const plain = (fields: Fields): Json =>
   JSON.parse(JSON.stringify(fields, (key, value) => (key === "pulumi.com/replaceUnready" ? undefined : value)));
 
-/** A call of the client as a promise. */
+/** Wraps a callback-style gRPC call in a promise. */
 async function answer<Response>(
   call: (done: (error: ServiceError | null, response: Response) => void) => void,
 ): Promise<Response> {
@@ -64,7 +71,7 @@ async function answer<Response>(
   });
 }
 
-/** The state of an object that is as its inputs say. */
+/** Returns the Pulumi state of an object that matches its inputs exactly. */
 function stateOf({ name, inputs }: RenderedResource) {
   const metadata = { name, ...(inputs.metadata as Fields | undefined) };
   return plain({ ...inputs, metadata, __inputs: inputs });

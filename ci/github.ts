@@ -5,8 +5,8 @@ import type { Preview } from "../schema/results/preview.ts";
 import { previewMarkdown } from "./markdown.ts";
 
 /**
- * The event of the trusted job: a workflow that a pull request started has ended.
- * Source: GitHub's webhook `workflow_run`, of which only these fields are read.
+ * The event that triggers the trusted job: a pull request's workflow has completed. These are the fields of GitHub's
+ * `workflow_run` webhook payload that Orrery reads.
  */
 const workflowRunSchema = z.object({
   action: z.literal("completed"),
@@ -23,31 +23,31 @@ const workflowRunSchema = z.object({
 /** Address and credentials of GitHub's API. */
 export interface GitHubAccess {
   readonly token: string;
-  /** `https://api.github.com`, or that of an own server. */
+  /** The API URL: `https://api.github.com`, or that of a self-hosted server. */
   readonly api: string;
-  /** Login whose comments are ours, e.g. `github-actions[bot]`. */
+  /** The login that Orrery posts its comments as, e.g. `github-actions[bot]`. */
   readonly author: string;
 }
 
 export interface CommentOutcome {
   readonly action: "created" | "updated" | "none";
-  /** Number of the pull request; absent when none was found. */
+  /** The number of the pull request. Absent if none was found. */
   readonly pullRequest?: number;
-  /** The reason when nothing was written. */
+  /** The reason why no comment was written. */
   readonly reason?: string;
 }
 
-/** First line of a workflow's comment, by which its next run finds it again. */
+/** Returns the hidden first line of a workflow's comment, which later runs use to find the comment. */
 const markerOf = (workflow: string): string => `<!-- orrery-preview ${workflow.replaceAll(/[^\w ]/g, "")} -->`;
 
 /**
- * Posts a preview on its pull request, as one comment for each workflow that is updated from then on.
+ * Posts a preview on its pull request. Each workflow has one comment, which later runs update.
  *
- * The preview comes from a job that ran the pull request's code, so nothing in it says where it goes: the pull request
- * is looked up by the branch and commit of the event, and only a comment of our own is updated.
+ * The preview is untrusted, because it was produced by a job that ran the pull request's code. The pull request is
+ * therefore looked up by the event's branch and commit, and only a comment by `access.author` is updated.
  *
- * @param event payload of the `workflow_run` event
- * @throws InputError for another event or a preview of another commit; EnvironmentError when GitHub refuses
+ * @param event The payload of the `workflow_run` event
+ * @throws InputError for any other event or a preview of another commit; EnvironmentError if GitHub rejects a request
  */
 export async function postPreview(event: unknown, preview: Preview, access: GitHubAccess): Promise<CommentOutcome> {
   const { repository, workflow_run: origin } = parseEvent(event);
@@ -60,7 +60,8 @@ export async function postPreview(event: unknown, preview: Preview, access: GitH
       },
     ]);
   }
-  const silent = { debug() {}, info() {}, warn() {}, error() {} }; // what goes wrong is thrown
+  // Failures are thrown, so Octokit does not need to log them.
+  const silent = { debug() {}, info() {}, warn() {}, error() {} };
   const octokit = new Octokit({ auth: access.token, baseUrl: access.api, log: silent });
   const place = { owner: repository.owner.login, repo: repository.name };
   const head = `${origin.head_repository.owner.login}:${origin.head_branch}`;

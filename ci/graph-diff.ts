@@ -5,13 +5,16 @@ import type { ResourceChange } from "../schema/results/preview.ts";
 import { objectName, type RenderedResource, withoutSecrets } from "../stacks/render.ts";
 import type { ReplacingFields } from "./force-new.ts";
 
-/** Kinds whose loss is a loss of data, keys or of everything inside. Volumes outlive their StatefulSet. */
+/**
+ * Kinds whose deletion destroys data, keys or the objects they contain. StatefulSet is not listed, because its volumes
+ * outlive it.
+ */
 const statefulKinds = new Set(["PersistentVolumeClaim", "PersistentVolume", "Namespace", "Secret", "StorageClass"]);
-const longestDiff = 20_000; // characters of one resource
+const longestDiff = 20_000; // The limit for the diff of one resource, in characters.
 
 /**
- * Lists the changes from one graph to another, resource by resource in the order of the newer one, deletions last.
- * Resources are the same when their URNs are: type, parents' types and name.
+ * Lists the changes between two graphs in the order of the newer graph, with deletions last. Resources are matched by
+ * URN, which consists of the type, the parents' types and the name.
  */
 export async function diffGraphs(
   before: readonly RenderedResource[],
@@ -43,7 +46,7 @@ async function difference(
   return [changeOf(fields.length > 0 ? "replace" : "update", before, after, fields)];
 }
 
-/** One change as people read it; at least one of the two states is there. */
+/** Describes the change of one resource for display. At least one of `before` and `after` must be defined. */
 export function changeOf(
   kind: ResourceChange["kind"],
   before: RenderedResource | undefined,
@@ -64,7 +67,7 @@ const text = (resource: RenderedResource | undefined) =>
     ? ""
     : stringify(withoutSecrets(resource), { sortMapEntries: true, aliasDuplicateObjects: false });
 
-/** Unified difference without file names, cut at a line. */
+/** Returns a unified diff without file headers. A long diff is truncated at a line boundary. */
 function patch(before: string, after: string): string {
   const { hunks } = structuredPatch("", "", before, after, "", "", { context: 3 });
   const all = hunks

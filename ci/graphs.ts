@@ -14,23 +14,23 @@ import { targetTraits } from "../targets/registry.ts";
 import { git } from "./changes.ts";
 import { clusterGraph } from "./cluster-stack.ts";
 
-/** The stacks whose graphs are wanted. */
+/** Selects the stacks to render. */
 export interface GraphRequest {
   /** Experiment files, relative to the project. */
   readonly experiments: readonly string[];
   readonly targets: readonly string[];
-  /** Adds the stack that makes a cluster on EKS. */
+  /** Whether to include the stack that creates an EKS cluster. */
   readonly cluster: boolean;
 }
 
-/** Every resource of a stack, or the reason why none can be made. */
+/** The resources of a stack, or the error that prevented rendering them. */
 export interface StackGraph {
   readonly stack: string;
-  /** Experiment file, or the program of a stack that has none, relative to the project. */
+  /** The experiment file, relative to the project. For a stack without an experiment, this is its Pulumi program. */
   readonly experiment: string;
   readonly target: string;
   readonly graph?: readonly RenderedResource[] | undefined;
-  /** Changes of the data that a deployed stack has. */
+  /** The changes that affect the data stored by the deployed stack. */
   readonly data?: readonly DataChange[] | undefined;
   readonly error?: string | undefined;
 }
@@ -39,9 +39,9 @@ export const isSamePlace = (one: StackGraph) => (other: StackGraph) =>
   one.experiment === other.experiment && one.target === other.target;
 
 /**
- * Renders stacks without a cluster. An experiment that is not valid is one stack with an error.
+ * Renders stacks without a cluster. An invalid experiment yields a single stack with an error.
  *
- * @param before The stacks as they are deployed, if they are: some of that stays as it is
+ * @param before The previous graphs, which are treated as deployed, because an update preserves some deployed settings
  */
 export async function stackGraphs(
   project: string,
@@ -84,7 +84,10 @@ async function graphsOf(
   return graphs;
 }
 
-/** References of images as their folders are at this commit; those of Orrery's own images always look the same. */
+/**
+ * Returns a function that maps image names to references. Images built from a folder are tagged with the folder's
+ * content hash. Built-in images get a constant placeholder tag.
+ */
 async function imageNames(names: readonly string[]): Promise<(name: string) => string> {
   const tags = new Map<string, string>();
   for (const name of names.filter(isFolderImage)) {

@@ -86,7 +86,7 @@ async function destroyAndRethrow(runner: ExperimentRunner, error: unknown): Prom
   throw error;
 }
 
-/** A passing second attempt must not hide a violation that the invalid run found. */
+/** Returns true for an invalid run that found no violation. A passing second attempt must not hide a violation. */
 const isRepeatable = (summary: Summary): boolean => summary.verdict === "invalid" && !hasViolation(summary);
 
 const hasViolation = ({ properties = [] }: Summary): boolean => properties.some(isBroken);

@@ -57,7 +57,7 @@ function repetitionText({ experiment, run, reasons, properties = [] }: Summary):
 
 const shorten = (text: string): string => (text.length > reasonLimit ? `${text.slice(0, reasonLimit)}…` : text);
 
-/** Starts with the verdicts and omits the sections that would exceed the limit. */
+/** Renders the job summary, verdicts first. Sections that would exceed the size limit are omitted. */
 function jobMarkdown(files: readonly FileResult[], limitBytes: number): string {
   const verdict = worstVerdict(files);
   const sections = [

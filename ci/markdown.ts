@@ -1,7 +1,7 @@
 import type { DataChange, Footprint, Preview, ResourceChange, StackPreview } from "../schema/results/preview.ts";
 import { formatBytes, formatCpu } from "../schema/units.ts";
 
-/** GitHub refuses comments over 65,536 characters. */
+/** GitHub rejects comments longer than 65,536 characters. */
 const longestComment = 60_000;
 
 const signs: Readonly<Record<ResourceChange["kind"], string>> = {
@@ -11,13 +11,13 @@ const signs: Readonly<Record<ResourceChange["kind"], string>> = {
   delete: "❌ delete",
 };
 
-/** Stacks with one and the same change: an experiment's on several targets, mostly. */
+/** Stacks with identical changes, usually one experiment on several targets. */
 type Group = readonly [StackPreview, ...StackPreview[]];
 
 /**
- * A preview as the text of a pull request's comment or a job's summary. Stacks that change alike are told together.
- * Details are left out, from the longest, until it fits. Nothing of the preview can leave its code span or fence, or
- * mention anybody.
+ * Renders a preview as Markdown for a pull request comment or a job summary. Stacks with identical changes share a
+ * section. Diffs are dropped, longest first, until the text fits in a comment. Preview content cannot escape its code
+ * span or fence, so it cannot mention users.
  */
 export function previewMarkdown(preview: Preview): string {
   const groups = alike(preview.stacks);
@@ -32,7 +32,7 @@ export function previewMarkdown(preview: Preview): string {
   }
 }
 
-/** Objects do not count: some targets have no Ingress. */
+/** Groups stacks with identical changes. The object count is ignored, because some targets have no Ingress. */
 function alike(stacks: readonly StackPreview[]): Group[] {
   const key = ({ experiment, source, error, changes, data, before, after }: StackPreview) => {
     const asked = [before, after].map((footprint) => footprint && { ...footprint, objects: 0 });
@@ -95,7 +95,7 @@ function section(group: Group, detailed: boolean): string {
   return parts.join("\n\n");
 }
 
-/** Effect on the data of volumes, where there is any before and after. */
+/** Describes the effect on volume data, if the stack has volumes and is neither new nor removed. */
 function stored({ before, after, data }: StackPreview): string[] {
   if (before === null || after === null || before.storage === 0) return [];
   const verdict = data.some(isLost) ? "**Data on volumes would be lost.**" : "Data on volumes is kept.";
@@ -149,13 +149,16 @@ const losesState = (change: ResourceChange) =>
 const describe = (change: ResourceChange) =>
   `${signs[change.kind]} ${code(shortType(change.type))} ${code(change.name)}`;
 
-/** `kubernetes:apps/v1:StatefulSet` as `StatefulSet`; other providers keep their module. */
+/** Shortens `kubernetes:apps/v1:StatefulSet` to `StatefulSet`. Types of other providers are unchanged. */
 const shortType = (type: string) => (type.startsWith("kubernetes:") ? (type.split(":").at(-1) ?? type) : type);
 
-/** A code span that its content cannot leave: no backtick, no line end, no column of a table. */
+/**
+ * Formats text as a code span. Backticks, line breaks and pipes are replaced so that the text cannot escape the span or
+ * its table cell.
+ */
 const code = (text: string) => `\`${text.replaceAll(/[`|\r\n]/g, "'")}\``;
 
-/** A fenced block, with a fence longer than any run of backticks inside. */
+/** Formats text as a code block whose fence is longer than any run of backticks in the text. */
 function fence(text: string, language = ""): string {
   const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([run]) => run.length));
   const bar = "`".repeat(longest + 1);

@@ -8,17 +8,17 @@ import type { StackGraph } from "./graphs.ts";
 
 /** One stack before and after a change. */
 export interface StackChange extends Omit<StackGraph, "graph"> {
-  /** Graph at the base commit; absent where the stack is new. */
+  /** The graph at the base commit. Absent if the stack is new. */
   readonly before?: StackGraph["graph"];
-  /** Graph of the change; absent where the stack is removed. */
+  /** The graph after the change. Absent if the stack is removed. */
   readonly after?: StackGraph["graph"];
-  /** Changes the engine announced; they replace the difference of the graphs. */
+  /** The changes reported by `pulumi preview`. If present, they are used instead of the diff of the two graphs. */
   readonly engine?: readonly ResourceChange[];
-  /** Price per hour, for targets that have one. */
+  /** Returns the price per hour, for targets that cost money. */
   readonly costPerHour?: ((asked: Footprint) => number) | undefined;
 }
 
-/** The preview of a pull request: every stack that would change, and the images that would be built anew. */
+/** Builds the preview of a pull request: every stack that would change, and the images that would be rebuilt. */
 export async function previewOf(
   changes: ChangeSet,
   stacks: readonly StackChange[],

@@ -7,10 +7,10 @@ import { type GraphRequest, isSamePlace, type StackGraph, stackGraphs } from "./
 import type { StackChange } from "./preview.ts";
 
 /**
- * Every stack as it was at the base commit and as it is now. An experiment that is not valid is a stack with an error;
- * a stack that only the base has is one that is removed.
+ * Renders every stack at the base commit and in the working tree. An invalid experiment yields a stack with an error. A
+ * stack that exists only at the base commit counts as removed.
  *
- * @param request Experiments of either commit
+ * @param request Lists the experiments of both commits
  */
 export async function stackChanges(
   project: string,

@@ -3,7 +3,10 @@ import { readFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { sourceRoot } from "../toolchain/source-root.ts";
 
-/** Returns, by path, the workflows that preview pull requests and that run these experiments. */
+/**
+ * Returns the contents of two GitHub workflows by path: one previews pull requests, and the other runs the given
+ * experiments.
+ */
 export async function workflowFiles(project: string, experiments: readonly string[]): Promise<Map<string, string>> {
   const template = (name: string) => readFile(join(sourceRoot, "ci", name), "utf8");
   // The action splits its input at white space.

@@ -92,7 +92,10 @@ async function readTasks(patterns: readonly string[], options: JobOptions, sessi
   return tasks;
 }
 
-/** A study repeats its invalid runs itself. It never resumes here, because earlier runs may have tested other code. */
+/**
+ * Runs a study, which repeats its own invalid runs. In CI a study never resumes, because earlier runs may have tested
+ * other code.
+ */
 async function checkStudy(
   study: LoadedStudy,
   file: string,
@@ -124,7 +127,8 @@ function clusterRunner(loaded: LoadedExperiment, options: JobOptions, session: S
       owned = ready;
       const results = resolve(options.results);
       const outcome = await executeRun({ loaded, ...ready, run: newRunId(new Date()), results, ...session });
-      announce(outcome, { ...console, result: console.info }); // standard output is for the verdict of the job
+      // Standard output is reserved for the verdict of the job.
+      announce(outcome, { ...console, result: console.info });
       return { summary: outcome.summary, record: recordOf(outcome.analysis).record };
     },
     async destroy() {

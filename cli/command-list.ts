@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { systemVerbs } from "./system-commands.ts";
 
-/** The commands as `--help` lists them: group heading, then usage and description. */
+/** The commands as `--help` lists them. Each group heading maps usage lines to descriptions. */
 export const verbGroups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "Get started:": {
     "new [options] [system]": "create a project with an example experiment",

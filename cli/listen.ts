@@ -2,11 +2,11 @@ import type { Server } from "node:net";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
 
 /**
- * Has a server listen on 127.0.0.1.
+ * Starts a server listening on 127.0.0.1.
  *
- * @param port 0 for any that is free
+ * @param port The port, or 0 for any free port
  * @returns `http://127.0.0.1:<port>`
- * @throws EnvironmentError when the port is taken
+ * @throws EnvironmentError if the port is in use
  */
 export async function listenLocally(server: Server, port: number): Promise<string> {
   await new Promise<void>((resolve, reject) => {

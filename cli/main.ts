@@ -25,7 +25,7 @@ const program = new Command("orrery")
 async function addSystems(): Promise<void> {
   const file = configAbove(process.cwd());
   if (file === undefined) return;
-  const { loadConfig } = await import("../components/system-package.ts"); // loads slowly
+  const { loadConfig } = await import("../components/system-package.ts"); // Imported lazily, because it loads slowly.
   await loadConfig(file);
 }
 
@@ -51,7 +51,7 @@ function inheritSettings(command: Command): Command {
   return command;
 }
 
-/** Returns the arguments without a request for help that follows an unknown command, which would hide the error. */
+/** Removes a help request that follows an unknown command, because the help text would hide the error. */
 function withoutMisplacedHelp(argv: readonly string[]): string[] {
   const words = argv.slice(2).filter((word, index) => !(word === "help" && index === 0));
   let command = program;
@@ -111,7 +111,8 @@ async function textOf(error: unknown): Promise<string | undefined> {
     return error.message;
   }
   if (!(error instanceof Error)) return String(error);
-  const { isPassing } = await import("./cluster/cluster-client.ts"); // loads the client of Kubernetes, slowly
+  // Imported lazily, because the Kubernetes client loads slowly.
+  const { isPassing } = await import("./cluster/cluster-client.ts");
   const [reason] = error.message.split("\n", 1);
   return isPassing(error) ? `the cluster did not respond: ${reason}. Retry when it is reachable.` : error.stack;
 }

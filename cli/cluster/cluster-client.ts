@@ -4,7 +4,7 @@ import { ApiException, type KubeConfig } from "@kubernetes/client-node";
 import { conductorName, conductorPort } from "../../components/names.ts";
 import { RunFailure } from "../../schema/errors.ts";
 
-/** A port of a Service or a pod, reached through the API server's proxy: no port-forward, no ingress. */
+/** A port of a Service or pod that is reached through the API server's proxy, without a port-forward or an Ingress. */
 export interface ProxiedPort {
   readonly namespace: string;
   readonly kind: "services" | "pods";
@@ -25,7 +25,7 @@ export interface ProxiedAnswer {
   readonly body: Buffer;
 }
 
-/** The conductor in the namespace of an experiment. */
+/** Returns the conductor's Service port in an experiment's namespace. */
 export const conductorIn = (namespace: string): ProxiedPort => ({
   namespace,
   kind: "services",
@@ -33,24 +33,24 @@ export const conductorIn = (namespace: string): ProxiedPort => ({
   port: conductorPort,
 });
 
-/** A Service that does not answer now. */
+/** Thrown if a Service is currently unreachable. */
 export class ServiceUnreachable extends RunFailure {}
 
-/** Settings of {@link askAgain}. */
+/** Options for {@link askAgain}. */
 export interface AskAgainOptions {
   readonly signal: AbortSignal;
-  /** Is told once, when the first attempt fails. */
+  /** Called once, when the first attempt fails. */
   readonly warn: (text: string) => void;
-  /** Longest wait for an answer. An API server that restarts on a busy machine takes minutes. @default 5 min */
+  /** How long to keep retrying. An API server on a busy machine can take minutes to restart. @default 5 min */
   readonly forMs?: number;
-  /** @default 1 s */
+  /** The delay between attempts. @default 1 s */
   readonly pauseMs?: number;
 }
 
 /**
- * Asks a cluster until it answers. For questions that change nothing.
+ * Retries a read-only cluster request after transient errors.
  *
- * @throws what `ask` throws: the last error when the cluster stays away, any other error at once
+ * @throws the last transient error if the cluster stays unreachable, or any other error immediately
  */
 export async function askAgain<Answer>(
   ask: () => Promise<Answer>,
@@ -72,7 +72,7 @@ export async function askAgain<Answer>(
 
 const connectionErrors = /^(ECONN\w+|ETIMEDOUT|EPIPE|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN|UND_ERR_\w+)$/;
 
-/** True when the connection failed or the server is in trouble, and not the question is wrong. */
+/** Returns true for errors that are worth retrying: connection failures, server errors and rate limiting. */
 export function isPassing(error: unknown): boolean {
   if (error instanceof ServiceUnreachable) return true;
   if (error instanceof ApiException) return error.code >= 500 || error.code === 429;
@@ -81,10 +81,10 @@ export function isPassing(error: unknown): boolean {
 }
 
 /**
- * Sends a request to a port inside the cluster.
+ * Sends a request to a port inside the cluster through the API server's proxy.
  *
- * @returns status and body, whatever the status
- * @throws ServiceUnreachable when the API server cannot be reached
+ * @returns the status and body, even for an error status
+ * @throws ServiceUnreachable if the API server cannot be reached
  */
 export async function askProxied(
   config: KubeConfig,

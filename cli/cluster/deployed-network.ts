@@ -10,9 +10,9 @@ import { preparePulumi } from "../stages/prepare/target.ts";
 import type { CommonOptions, Session } from "../terminal/session.ts";
 
 /**
- * The file that a deployed network of Keramik was made from, with the changes it was given.
+ * Returns the file that a Keramik network was deployed from, and the `--set` overrides that it was deployed with.
  *
- * @throws InputError when no such network is deployed
+ * @throws InputError if no such network is deployed
  */
 export async function deployedNetwork(
   network: string,
@@ -21,7 +21,7 @@ export async function deployedNetwork(
 ): Promise<Pick<LoadedExperiment, "files" | "changes">> {
   const name = stackName(network, options);
   const { experiment, set: changes } = await storedSettings(name);
-  const [file] = experiment; // the Network's
+  const [file] = experiment; // The first file defines the Network.
   const pulumi = file === undefined ? undefined : await preparePulumi(session);
   const stack = pulumi && (await ExperimentStack.open(name, pulumi, session.console));
   const outputs = await stack?.outputs();

@@ -10,21 +10,21 @@ export interface PodPort {
   readonly port: number;
 }
 
-/** A port of this machine that leads to a pod. */
+/** A local port that is forwarded to a pod. */
 export interface Forwarding {
-  /** `http://127.0.0.1:<port>` */
+  /** The local address, `http://127.0.0.1:<port>`. */
   readonly url: string;
-  /** Ends it and every connection through it. */
+  /** Stops forwarding and closes all open connections. */
   close(): Promise<void>;
 }
 
 /**
- * Leads a port of the loopback interface to a port of a pod through the API server, as `kubectl port-forward` does: no
- * Ingress, and no NetworkPolicy stands in its way.
+ * Forwards a loopback port to a pod through the API server, like `kubectl port-forward`. This needs no Ingress and is
+ * not subject to NetworkPolicies.
  *
- * @param port Port to listen on; 0 for any
- * @param onBroken Told why a connection could not be led on
- * @throws EnvironmentError when the port is taken
+ * @param port The local port, or 0 for any free port
+ * @param onBroken Called with the reason when a connection cannot be forwarded
+ * @throws EnvironmentError if the port is in use
  */
 export async function forwardPort(
   config: KubeConfig,
@@ -42,7 +42,8 @@ export async function forwardPort(
     through.portForward(namespace, pod, [target], socket, errors, socket).then(
       (opened) => {
         const connection = typeof opened === "function" ? opened() : opened;
-        // The client notices neither end: the pod's, and a socket that was destroyed, whose connection would stay open.
+        // The Kubernetes client does not propagate a close from the pod or a destroyed local socket, so the other side
+        // would stay open.
         connection?.addEventListener("close", () => socket.end());
         if (socket.destroyed) connection?.terminate();
         else socket.once("close", () => connection?.terminate());

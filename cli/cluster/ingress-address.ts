@@ -1,10 +1,10 @@
 import { type KubeConfig, NetworkingV1Api } from "@kubernetes/client-node";
 
 /**
- * Finds the address of an Ingress as seen from this machine: its host, or the address its controller gave it, asked
- * once whether it answers.
+ * Returns the URL of an Ingress, built from its host or from the address that its controller assigned. One request
+ * checks that the URL works from this machine.
  *
- * @returns Undefined when there is none, when no controller took it, or when its address leads nowhere from here
+ * @returns undefined if the Ingress does not exist, has no address yet, or is unreachable from this machine
  */
 export async function ingressAddress(config: KubeConfig, namespace: string, name: string): Promise<string | undefined> {
   const { items } = await config.makeApiClient(NetworkingV1Api).listNamespacedIngress({
@@ -16,7 +16,7 @@ export async function ingressAddress(config: KubeConfig, namespace: string, name
   const host = ingress?.spec?.rules?.[0]?.host ?? given?.ip ?? given?.hostname;
   if (given === undefined || host === undefined) return undefined;
   const url = `${ingress?.spec?.tls === undefined ? "http" : "https"}://${host}/`;
-  // No such name, no route, or a certificate of an authority that is not known here.
+  // The request fails if the name does not resolve, there is no route, or the certificate is not trusted.
   const leadsNowhere = () => false;
   const isServed = await fetch(url, { signal: AbortSignal.timeout(5_000) }).then(({ ok }) => ok, leadsNowhere);
   return isServed ? url : undefined;

@@ -13,34 +13,34 @@ import { answered, coreApi } from "../../targets/kube-client.ts";
 import type { StackRecord } from "../pulumi/known-namespaces.ts";
 
 const deletionTimeoutMs = 600_000;
-/** Clocks of clusters and their users differ by less than this. */
+/** The assumed maximum clock skew between a cluster and this machine. */
 const clockSkewMs = 60_000;
 
-/** A deployed network that its `ttl` or a lost stack puts in question. */
+/** A deployed network that may be obsolete, because its `ttl` has expired or no stack tracks it. */
 export interface Leftover {
   readonly experiment: string;
   readonly namespaces: readonly Pick<V1Namespace, "metadata">[];
   readonly volumes: number;
-  /** Why nobody needs it any more, as far as that is known. */
+  /** The reason why the network appears to be unused. */
   readonly why: string;
-  /** Why it has to stay all the same; absent: it can be deleted. */
+  /** The reason why the network must be kept anyway. Absent if it can be deleted. */
   readonly stays?: string;
 }
 
-/** Facts about a network, from its cluster and from the stacks of this machine. */
+/** Facts about a network, gathered from its cluster and from the stacks on this machine. */
 export interface NetworkFacts {
-  /** Its annotation, as it is written. */
+  /** The raw value of the network's expiry annotation. */
   readonly expires: string | undefined;
-  /** The stacks' record of each of its namespaces. */
+  /** The Pulumi backend's record for each of the network's namespaces. */
   readonly records: readonly (StackRecord | undefined)[];
   readonly volumes: number;
-  /** Creation of the newest pod of a run, and whether one is still at work. */
+  /** The creation time of the newest run pod, and whether any run pod is still pending or running. */
   readonly runs: { readonly newest: Date | undefined; readonly underWay: boolean };
 }
 
 /**
- * Decides about a network. It can be deleted when its own `ttl` says so, or when a stack is known to have made it and to have
- * forgotten it. Other people's stacks cannot be seen from here: what nobody knows may be theirs.
+ * Decides whether a network can be deleted. It can if its `ttl` has expired, or if a known stack created it and no
+ * longer tracks it. A network that no known stack created is kept, because it may belong to another user.
  *
  * @returns undefined for a network that is in use
  */
@@ -73,9 +73,9 @@ export function judgeNetwork(
 }
 
 /**
- * Finds networks on a cluster whose time is over or that no stack has any more.
+ * Finds the networks on a cluster that have expired or that no stack tracks anymore.
  *
- * @param recordsOf Tells what stacks know of namespaces, by uid
+ * @param recordsOf Looks up the Pulumi backend's records of namespaces by UID
  */
 export async function findLeftovers(
   config: KubeConfig,
@@ -101,19 +101,24 @@ export async function findLeftovers(
   return found;
 }
 
-/** True for the namespace of an experiment or of its fault agents; programs of users may give others the same labels. */
+/**
+ * Returns true for the namespace of an experiment or of its fault agents. The name is checked too, because user
+ * programs may put the same labels on other namespaces.
+ */
 function isOfNetwork({ metadata: { name, labels = {} } = {} }: V1Namespace): boolean {
   const own = namespaceOf(labels[instanceLabel] ?? "");
   return isOurs(labels) ? name === own : labels[nameLabel] === agentName && name === agentNamespaceOf(own);
 }
 
-/** An update that was interrupted may have changed one namespace only: the network then has the longer time. */
+/**
+ * Returns the latest expiry time of the namespaces. They can differ if an interrupted update changed only one of them.
+ */
 function latestExpiry(namespaces: readonly V1Namespace[]): string | undefined {
   const times = namespaces.map(({ metadata }) => metadata?.annotations?.[expiryAnnotation]);
   return times.includes(undefined) ? undefined : times.sort().at(-1);
 }
 
-/** Volumes and pods of runs in the namespaces of a network. */
+/** Counts the volumes and inspects the run pods in a network's namespaces. */
 async function contents(
   config: KubeConfig,
   namespaces: readonly V1Namespace[],
@@ -135,9 +140,9 @@ async function contents(
 }
 
 /**
- * Deletes a network with all that is in its namespaces, and waits until it is gone.
+ * Deletes a network's namespaces with all their contents, and waits until they are gone.
  *
- * @throws RunFailure when it changed after it was listed, or Kubernetes does not delete it
+ * @throws RunFailure if the network changed after it was listed, or if Kubernetes does not delete it
  */
 export async function deleteLeftover(
   config: KubeConfig,
@@ -176,7 +181,7 @@ async function untilGone(config: KubeConfig, namespaces: Leftover["namespaces"],
   );
 }
 
-/** Rights and volumes that an experiment has outside its namespaces. */
+/** Deletes an experiment's cluster-scoped objects: RBAC roles, their bindings and persistent volumes. */
 async function deleteClusterWide(config: KubeConfig, experiment: string): Promise<void> {
   const labelSelector = selectorOfAll(experiment);
   const rights = config.makeApiClient(RbacAuthorizationV1Api);

@@ -5,7 +5,10 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { notReady } from "./node-health.ts";
 import { isReady } from "./pods.ts";
 
-/** Joins members with their pods, their nodes and with whom each is connected to, both by the pod's name. */
+/**
+ * Returns the status of each member by joining it with its pod, its node and its peer connections. `connected` is keyed
+ * by pod name.
+ */
 export function memberStatuses(
   members: readonly Endpoint[],
   pods: readonly V1Pod[],
@@ -27,14 +30,14 @@ export function memberStatuses(
       ordinal,
       pod: name,
       ready: found !== undefined && isReady(found),
-      phase: status?.phase ?? "missing", // in Kubernetes' words
+      phase: status?.phase ?? "missing", // The Kubernetes pod phase.
       restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
-      // Null where it was not asked or did not answer.
+      // Null if the member was not queried or did not respond.
       connections: peers === undefined ? null : new Set(peers.filter((id) => peerIds.has(id))).size,
       attributes,
       node: found?.spec?.nodeName ?? null,
       zone: zone ?? node?.metadata?.labels?.[zoneLabel] ?? null,
-      // Kubernetes' reason why the pod has no working node.
+      // The reason that Kubernetes gives if the pod has no working node.
       problem: failure
         ? `its node ${failure.what}`
         : scheduled?.status === "False"
@@ -44,7 +47,10 @@ export function memberStatuses(
   });
 }
 
-/** Lines for people: how many are ready, then one a member. A large network gets a line for each node, and for each member with trouble. */
+/**
+ * Formats the number of ready members, followed by one line per member. A large network gets one line per node instead,
+ * plus one for each member that is not ready or has restarted.
+ */
 export function statusText(members: ReturnType<typeof memberStatuses>): string {
   const ready = members.filter((member) => member.ready).length;
   const width = Math.max(...members.map(({ pod }) => pod.length), 3);

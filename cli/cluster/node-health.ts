@@ -11,7 +11,7 @@ const usualLeaseSeconds = 40;
 
 const readyOf = ({ status }: V1Node) => status?.conditions?.find(({ type }) => type === "Ready");
 
-/** Returns Kubernetes' reason if a node is not ready. */
+/** Returns the problem that Kubernetes reports for a node, or undefined if the node is ready. */
 export function notReady(node: V1Node): NodeProblem | undefined {
   const { status, reason, message = "", lastTransitionTime } = readyOf(node) ?? {};
   if (status === "True") return undefined;
@@ -23,7 +23,10 @@ export function notReady(node: V1Node): NodeProblem | undefined {
   };
 }
 
-/** Returns what a node's status still shows of a failure between two times, for a run that no command has watched. */
+/**
+ * Infers from a node's current status whether it failed between two times. This is used for runs that no command was
+ * watching.
+ */
 export function failureBetween(node: V1Node, fromMs: number, toMs: number): NodeProblem | undefined {
   const changedAtMs = Number(readyOf(node)?.lastTransitionTime ?? 0);
   if (changedAtMs > toMs) return undefined;
@@ -31,9 +34,15 @@ export function failureBetween(node: V1Node, fromMs: number, toMs: number): Node
   return notReady(node) ?? (changedAtMs > fromMs ? recovered : undefined);
 }
 
-/** Detects failed nodes in successive lists of nodes and leases. It measures silence on its own clock, which may differ from theirs. */
+/**
+ * Detects failed nodes from successive lists of nodes and leases. Missing heartbeats are timed on the local clock,
+ * because the nodes' clocks may differ.
+ */
 export class NodeHealth {
-  /** By node: the last renewal of its lease, when that was first seen, and the length of the lease relative to the usual one. */
+  /**
+   * For each node: the last renewal time of its lease, when that renewal was first observed, and the lease duration as
+   * a multiple of the default.
+   */
   readonly #renewals = new Map<
     string,
     { readonly atMs: number; readonly seenAtMs: number; readonly slowness: number }
@@ -41,7 +50,10 @@ export class NodeHealth {
   /** The nodes whose heartbeat was late in the last list, but not yet missing. */
   overdue: readonly string[] = [];
 
-  /** A kubelet cannot renew its lease while the API server is down, so that time must not count as silence. */
+  /**
+   * Clears the heartbeat history. A kubelet cannot renew its lease while the API server is down, so that time must not
+   * count as missed heartbeats.
+   */
   reset(): void {
     this.#renewals.clear();
     this.overdue = [];
@@ -49,7 +61,8 @@ export class NodeHealth {
 
   problems(nodes: readonly V1Node[], leases: readonly V1Lease[], nowMs: number): NodeProblem[] {
     for (const { metadata: { name = "" } = {}, spec } of leases) {
-      const atMs = new Date(spec?.renewTime ?? 0).getTime(); // the client declares a date, but returns a string
+      // The client types `renewTime` as a Date but returns a string.
+      const atMs = new Date(spec?.renewTime ?? 0).getTime();
       const slowness = Math.max(1, (spec?.leaseDurationSeconds ?? 0) / usualLeaseSeconds);
       if (this.#renewals.get(name)?.atMs !== atMs) this.#renewals.set(name, { atMs, seenAtMs: nowMs, slowness });
     }

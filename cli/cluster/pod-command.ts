@@ -6,9 +6,9 @@ import type { PodCommand } from "../../schema/run/spec.ts";
 /**
  * Runs a command in a container.
  *
- * @param onOutput Is told when it writes something
- * @returns what it wrote
- * @throws RunFailure when it cannot be started or says that it failed
+ * @param onOutput Called whenever the command writes to standard output
+ * @returns the command's standard output
+ * @throws RunFailure if the command cannot be started or reports a failure
  */
 export async function runInPod(
   config: KubeConfig,
@@ -31,7 +31,8 @@ export async function runInPod(
     .catch(({ message }: { readonly message: string }) => {
       throw new RunFailure(`${pod} cannot run commands: ${message}; retry when \`status\` lists it`);
     });
-  socket.addEventListener("close", () => ended.resolve({})); // a crash ends the shell as well
+  // If the container crashes, the connection closes without a status.
+  socket.addEventListener("close", () => ended.resolve({}));
   const { status, message } = await ended.promise;
   if (status === "Failure") throw new RunFailure(`${pod}: ${written.errors.trim() || message}`);
   return written.output;

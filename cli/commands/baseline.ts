@@ -17,7 +17,7 @@ const verb = (name: string): Command =>
     .option("--baselines <folder>", "baselines folder", "baselines")
     .option("--json", "print the result as JSON");
 
-/** `orrery baseline set|ls|rm`: named runs that others are compared with. */
+/** `orrery baseline set|ls|rm`: manages baselines, the named sets of runs that other runs are compared with. */
 export const command = new Command()
   .addCommand(
     verb("set")

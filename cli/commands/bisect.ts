@@ -34,7 +34,7 @@ const bisectExitCodes: Readonly<Record<BisectResult["outcome"], number>> = {
 /** Too many runs were invalid to compare anything. */
 class InvalidRuns extends Error {}
 
-/** `orrery bisect <experiment>`: which image version made it worse? */
+/** `orrery bisect <experiment>`: finds the first image version that regressed. */
 export const command = targetCommand()
   .argument("<experiment>", "experiment file; each version replaces its network.image")
   .option(...setOption)
@@ -80,9 +80,9 @@ export const command = targetCommand()
   });
 
 /**
- * Makes runs with another image version until so many are valid.
+ * Runs the experiment with the given image version until `count` runs are valid.
  *
- * @throws InvalidRuns when as many as were wanted are invalid
+ * @throws InvalidRuns if `count` runs are invalid first
  */
 async function runVersion(
   { files, changes }: LoadedExperiment,
@@ -113,7 +113,10 @@ async function runVersion(
   return runs;
 }
 
-/** Good, candidates, bad; the ends may be in the list, and then cut it. */
+/**
+ * Returns the good version, the candidates and the bad version, in order. If the candidate list includes the good or
+ * bad version, entries outside that range are dropped.
+ */
 async function versionsOf({ good, bad, candidates = "" }: BisectCommandOptions): Promise<string[]> {
   const file = /[,@:]/.test(candidates) || candidates === "" ? undefined : resolve(candidates);
   const text = file === undefined ? candidates.replaceAll(",", "\n") : await readList(file);

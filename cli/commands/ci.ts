@@ -47,7 +47,10 @@ interface CommentOptions extends CommonOptions {
   readonly author: string;
 }
 
-/** The folder whose experiments are compared: this project or, for a command given elsewhere, the one it is given in. */
+/**
+ * The folder whose experiments are compared: the project folder, or the working directory if that is outside the
+ * project.
+ */
 const folder = relative(projectFolder, process.cwd()).startsWith("..") ? process.cwd() : projectFolder;
 
 const run = targetCommand("run")
@@ -64,7 +67,7 @@ const run = targetCommand("run")
   .option("--summary <file>", "append the summary to this file", process.env.GITHUB_STEP_SUMMARY || undefined)
   .option("--outputs <file>", "append the outputs to this file as name=value", process.env.GITHUB_OUTPUT || undefined)
   .action(async (patterns: string[], options: JobOptions) => {
-    const { runJob } = await import("../ci-job.ts"); // loads the reports, slowly
+    const { runJob } = await import("../ci-job.ts"); // Imported lazily, because the report modules load slowly.
     await runJob(patterns, options, openSession(options));
   });
 
@@ -119,7 +122,7 @@ const graphs = new Command("graphs")
     openSession(options).console.result(text.join("\n"), graphs);
   });
 
-/** The same stacks on the chosen target; of those that are deployed what `pulumi preview` says. */
+/** Runs `pulumi preview` for each stack that is deployed on the chosen target. Other stacks are returned unchanged. */
 async function askEngine(
   rendered: readonly StackChange[],
   options: CommonOptions,
@@ -138,7 +141,8 @@ async function askEngine(
     }
     const { name: target, settings, config } = await chooseTarget(await withStoredOptions(name, options));
     const connection = await runningCluster(target, settings);
-    const { error: _, ...place } = { ...change, stack: stack.name }; // the engine needs no base
+    // An error at the base commit is dropped, because `pulumi preview` does not need the base.
+    const { error: _, ...place } = { ...change, stack: stack.name };
     try {
       if ((await stack.presence(connection)) === "lost elsewhere") {
         asked.push(change);
@@ -183,10 +187,13 @@ const comment = new Command("comment")
     session.console.result(text, outcome);
   });
 
-/** `orrery ci`: experiments in CI jobs, and previews of pull requests. */
+/** `orrery ci`: runs experiments in CI jobs and previews pull requests. */
 export const command = new Command().addCommand(run).addCommand(preview).addCommand(graphs).addCommand(comment);
 
-/** Every example there is now or was at the base commit; without such a folder, every experiment that git knows. */
+/**
+ * Lists the experiments in `examples/`, both in the working tree and at the base commit. Without that folder, it lists
+ * every experiment tracked by git.
+ */
 async function examples(base: string): Promise<string[]> {
   if (!existsSync(join(folder, "examples"))) {
     const commits = await Promise.all([base, "HEAD"].map((commit) => experimentsAt(folder, commit)));

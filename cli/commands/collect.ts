@@ -3,7 +3,7 @@ import { exitCodes, refusal } from "../../schema/errors.ts";
 import { findUncollected, forgetUncollected } from "../journal/uncollected.ts";
 import { openSession, type ResultsOptions, targetCommand } from "../terminal/session.ts";
 
-/** `orrery collect <run>`: the results of a run whose command died. */
+/** `orrery collect <run>`: collects the results of a run whose command was killed. */
 export const command = targetCommand()
   .argument("<run>", "experiment/run-id, or an experiment name for its latest uncollected run")
   .option("-o, --results <folder>", "results folder", "results")
@@ -11,7 +11,7 @@ export const command = targetCommand()
     const session = openSession(options);
     const results = resolve(options.results);
     const { loaded, run } = await findUncollected(results, argument);
-    // Pulumi and the Kubernetes client load slowly; mistakes are told at once.
+    // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
     const { startDeployedStack } = await import("../stages/prepare/stack.ts");
     const { resumeRun } = await import("../stages/run.ts");
     const { announce } = await import("../stages/judge/judge.ts");

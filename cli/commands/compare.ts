@@ -33,7 +33,7 @@ const comparisonExitCodes: Readonly<Record<ComparisonOutcome, number>> = {
   inconclusive: exitCodes.inconclusive,
 };
 
-/** `orrery compare <baseline> <candidate>`: has anything become worse, by as much as matters? */
+/** `orrery compare <baseline> <candidate>`: checks whether any metric has regressed by more than its threshold. */
 export const command = new Command()
   .argument("<runs...>", "baseline, then candidate; each is a run, comma-separated runs, a saved baseline or a study")
   .option("-b, --baseline <runs>", "baseline runs; all arguments are then candidate runs", listed)

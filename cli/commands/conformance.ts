@@ -6,8 +6,8 @@ import { readExperiment } from "../read-experiment.ts";
 import { type CommonOptions, openSession, type Session, setOption } from "../terminal/session.ts";
 
 /**
- * `orrery conformance <system> <url>`: holds a server of others against the interface that our drivers use, or against what
- * an experiment says of it.
+ * `orrery conformance <system> <url>`: tests a third-party server against the API that Orrery's drivers use, or against
+ * the requests that an experiment defines.
  */
 export const command = new Command()
   .argument("<system>", "system name, or an experiment file that defines requests")
@@ -18,7 +18,7 @@ export const command = new Command()
     const session = openSession(options);
     const { name, parameters } = system.includes(".") ? await describedIn(system, session, options) : { name: system };
     const checkServer = await loadConformance(name);
-    // Connections of a user's module may stay open; this one runs once the command's errors are told.
+    // A user's module may leave connections open. The timer forces an exit after the command has printed its errors.
     const end = () => setTimeout(() => process.exit(), 0);
     const findings = await checkServer(url, (rule) => session.console.live(rule), parameters).finally(end);
     const lines = findings.map(({ rule, problem }) =>
@@ -29,7 +29,7 @@ export const command = new Command()
     if (broken > 0) throw new RunFailure(`${url} violates ${broken} of ${findings.length} rules.`);
   });
 
-/** The system of an experiment, and what its runs say of the network. */
+/** Reads an experiment file and returns its system name and the client parameters that its runs would use. */
 async function describedIn(file: string, session: Session, options: CommonOptions) {
   const { network, workload } = (await readExperiment([file], session, options)).experiment;
   return { name: network.system, parameters: { ...systemOf(network).client?.(network), timeoutMs: workload.timeout } };

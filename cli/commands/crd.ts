@@ -7,7 +7,7 @@ interface CrdOptions extends CommonOptions {
   readonly spelling: Spelling;
 }
 
-/** `orrery crd`: what makes an API server check Keramik's resources. */
+/** `orrery crd`: prints the CRDs that let an API server validate Keramik's resources. */
 export const command = new Command()
   .addOption(
     new Option("--spelling <name>", "field names to accept: current, those of Keramik's first README, or both")

@@ -5,7 +5,7 @@ interface DestroyOptions extends CommonOptions {
   readonly remove?: boolean;
 }
 
-/** `orrery destroy <experiment or stack>`. */
+/** `orrery destroy <experiment or stack>`: destroys a deployed network and its data. */
 export const command = deployedCommand()
   .argument("<experiment>", deployedArgument)
   .option("--remove", "also remove the stack and its configuration")

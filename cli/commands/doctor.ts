@@ -16,7 +16,10 @@ import { type CommonOptions, openSession, type Session, setOption, targetCommand
 
 const marks = { ok: styleText("green", "ok  "), warn: styleText("yellow", "warn"), fail: styleText("red", "fail") };
 
-/** `orrery doctor`: what this machine has and lacks. It creates only the temporary objects of a trial of link faults. */
+/**
+ * `orrery doctor`: checks this machine and the cluster target. It creates nothing except the temporary objects that
+ * test link fault support.
+ */
 export const command = targetCommand()
   .argument("[experiment...]", "experiment file; also runs its preflight checks against the cluster")
   .option(...setOption)
@@ -48,8 +51,8 @@ export const command = targetCommand()
   });
 
 /**
- * Checks that the cluster can take network faults, and that the experiment fits into it as it is. A cluster that cannot be
- * asked is a failed check.
+ * Checks that the cluster supports network faults and has enough free capacity for the experiment. An unreachable
+ * cluster is reported as a failed check.
  */
 async function clusterChecks(
   chosen: ChosenTarget,
@@ -57,7 +60,8 @@ async function clusterChecks(
   { console }: Session,
 ): Promise<Check[]> {
   const { module, settings } = chosen;
-  if (experiment === undefined && (module.missing?.(settings) ?? []).length > 0) return []; // no cluster is named
+  // The options do not identify a cluster.
+  if (experiment === undefined && (module.missing?.(settings) ?? []).length > 0) return [];
   try {
     const connection = await module.find(settings);
     if (connection !== undefined) {

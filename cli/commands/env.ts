@@ -3,7 +3,7 @@ import { OrreryHome } from "../../toolchain/home.ts";
 import { preparePulumi } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
-/** `eval "$(orrery env)"`: what plain pulumi needs to act on the same stacks. */
+/** `eval "$(orrery env)"`: sets the environment variables that the `pulumi` CLI needs to work on Orrery's stacks. */
 export const command = new Command()
   .option("--json", "print the result as JSON")
   .action(async (options: CommonOptions) => {
@@ -12,6 +12,7 @@ export const command = new Command()
     await markIfStopped(OrreryHome.fromEnvironment());
     const { env } = await preparePulumi(session);
     const lines = Object.entries(env).map(([name, value]) => `export ${name}='${value.replaceAll("'", `'\\''`)}'`);
-    const other = "unset PULUMI_CONFIG_PASSPHRASE"; // pulumi would take it instead of this home's
+    // Pulumi would prefer this variable to the passphrase stored in ORRERY_HOME.
+    const other = "unset PULUMI_CONFIG_PASSPHRASE";
     session.console.result([other, ...lines].join("\n"), env);
   });

@@ -13,7 +13,7 @@ interface CleanupOptions extends CommonOptions {
   readonly yes?: boolean;
 }
 
-/** `orrery gc`: what was left behind on a cluster. */
+/** `orrery gc`: lists and deletes the expired and orphaned networks on a cluster. */
 export const command = targetCommand()
   .option("--dry-run", "list the networks without deleting them")
   .option("--volumes", "also delete networks that have volumes, including their data and uncollected results")
@@ -52,7 +52,7 @@ export const command = targetCommand()
 const describe = ({ experiment, why, volumes, stays }: Leftover): string =>
   `${experiment}: ${why}; volumes: ${volumes}. ${stays === undefined ? "It can be deleted." : `It is kept: ${stays}.`}`;
 
-/** Asks whoever sits at the terminal. Scripts have to say `--yes`. */
+/** Prompts the user for confirmation. Without a terminal it returns false, so scripts must pass `--yes`. */
 async function asks({ console, signals }: Session): Promise<boolean> {
   if (!process.stdin.isTTY || !console.terminal) {
     console.info("nothing is deleted without --yes");

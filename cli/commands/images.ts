@@ -155,7 +155,7 @@ const verify = registryVerb("verify", "check that a registry has the images buil
   },
 );
 
-/** `orrery images ls|build|load|sbom|context|push|verify`: what runs in a cluster. */
+/** `orrery images ls|build|load|sbom|context|push|verify`: manages the container images that experiments use. */
 export const command = new Command();
 for (const one of [list, build, load, bill, context, push, verify]) command.addCommand(one);
 
@@ -177,7 +177,7 @@ async function pushAll(
   return await pushWithDocker(images, registry, workOptions(session));
 }
 
-/** Builds images for another architecture than this machine's, which only Docker can do. */
+/** Builds images for an architecture other than this machine's. This requires Docker. */
 async function crossBuild(names: readonly ImageName[], architecture: Architecture, session: Session) {
   await dockerEngine({ signal: session.signals.command }).catch((error: unknown) => {
     if (!(error instanceof EnvironmentError)) throw error;
@@ -192,7 +192,7 @@ async function crossBuild(names: readonly ImageName[], architecture: Architectur
   return await buildWithDocker(home, names, { ...workOptions(session), architecture });
 }
 
-/** Builds images with the project's own tools, which are made first where they are missing. */
+/** Builds images with Orrery's own toolchain, installing missing tools first. */
 async function buildAll(names: readonly ImageName[], session: Session) {
   const home = OrreryHome.fromEnvironment();
   await home.prepare();
@@ -200,14 +200,17 @@ async function buildAll(names: readonly ImageName[], session: Session) {
   return { built: await buildImages(home, tools, names, workOptions(session)), tools, home };
 }
 
-/** The buildable images that the network of an experiment file runs. */
+/** Returns the buildable images that the network in an experiment file uses. */
 async function imagesOfNetwork(file: string): Promise<string[]> {
   const { experiment } = await loadExperiment(file);
   const names = versionsOf(experiment).flatMap((network) => systemOf(network).images(network, false));
   return [...new Set(names)].filter(isImageName);
 }
 
-/** The names as they are in the table; without any, all that pods of experiments run. */
+/**
+ * Resolves image names and experiment files to validated image names. With no arguments, it returns all images that
+ * experiment pods run.
+ */
 async function knownNames(given: readonly string[]): Promise<ImageName[]> {
   const names = (await Promise.all(given.map((one) => (/\.ya?ml$/.test(one) ? imagesOfNetwork(one) : [one])))).flat();
   const fix = `Images are ${Object.keys(images).join(", ")}.`;

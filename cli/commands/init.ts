@@ -2,7 +2,7 @@ import { readExperiment } from "../read-experiment.ts";
 import { openOrCreateStack } from "../stages/prepare/stack.ts";
 import { type CommonOptions, filesArgument, openSession, setOption, targetCommand } from "../terminal/session.ts";
 
-/** `orrery init <experiment>`: make the stack and its root secret, for work with plain pulumi. */
+/** `orrery init <experiment>`: creates the stack and its root secret for use with the `pulumi` CLI. */
 export const command = targetCommand()
   .argument(...filesArgument)
   .option(...setOption)

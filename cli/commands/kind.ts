@@ -21,7 +21,7 @@ const verb = (name: string, description: string, action: (cluster: string, sessi
       session.console.settle();
     });
 
-/** `orrery kind down|status`: the cluster that `--target kind` made. */
+/** `orrery kind down|status`: manages the cluster that `--target kind` created. */
 export const command = new Command()
   .addCommand(
     verb("down", "delete the cluster and all its data", async (cluster, session) => {

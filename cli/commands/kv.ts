@@ -9,10 +9,16 @@ import { findExperiment } from "../pulumi/find-stack.ts";
 import { chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
-/** A request that no member takes is tried again for so long: while somebody waits, and while nobody does. */
+/**
+ * How long to retry a request that no member accepts: `waits` applies to foreground commands and `later` to background
+ * commands.
+ */
 const retryMs = { waits: 5_000, later: 120_000 };
 
-/** `orrery kv <experiment> [command...]`: reads and writes keys of a deployed store, in words or at a prompt. */
+/**
+ * `orrery kv <experiment> [command...]`: reads and writes the keys of a deployed store, from arguments or at an
+ * interactive prompt.
+ */
 export const command = deployedCommand()
   .argument("<experiment>", deployedArgument)
   .argument("[command...]", "command to run; if omitted, commands are read from standard input")

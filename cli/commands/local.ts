@@ -13,7 +13,7 @@ const verb = (name: string, description: string, action: (home: OrreryHome, sess
       session.console.settle();
     });
 
-/** `orrery local up|down|status|reset`: the embedded cluster. */
+/** `orrery local up|down|status|reset`: manages the embedded cluster. */
 export const command = new Command()
   .addCommand(
     verb("up", "start the cluster, installing missing tools first", async (home, session) => {

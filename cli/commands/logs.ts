@@ -8,7 +8,7 @@ import { visibleText } from "../../schema/logs/line-matcher.ts";
 import type { LogLine } from "../../schema/logs/member-logs.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
-/** `orrery logs <run>`: what the members wrote in a run, by time. */
+/** `orrery logs <run>`: prints the member logs of a run in time order. */
 export const command = new Command()
   .argument("<run>", "experiment/run-id, or an experiment name for its latest run")
   .option("-o, --results <folder>", "results folder", "results")
@@ -27,7 +27,11 @@ export const command = new Command()
     console.result(texts.join("\n"), lines);
   });
 
-/** @throws InputError when none were kept */
+/**
+ * Reads a run's log lines, sorted by time.
+ *
+ * @throws InputError if the run has no member logs
+ */
 async function linesOf(folder: string): Promise<LogLine[]> {
   try {
     const lines: LogLine[] = [];

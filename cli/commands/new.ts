@@ -14,7 +14,7 @@ interface NewOptions extends CommonOptions {
   readonly workflow?: boolean;
 }
 
-/** Made by commands, and different on each machine. */
+/** The .gitignore entries for generated files that differ between machines. */
 const ignored = [
   "node_modules/",
   "results/",
@@ -23,13 +23,13 @@ const ignored = [
 
 const example = (file: string): string => readFileSync(join(sourceRoot, "examples", file), "utf8");
 
-/** Names of the examples that are experiments, not studies. Each built-in system has one with its name. */
+/** The names of the example experiments, excluding studies. Each built-in system has an example of the same name. */
 const exampleNames = readdirSync(join(sourceRoot, "examples"))
   .filter((file) => file.endsWith(".yaml") && /^network:/m.test(example(file)))
   .map((file) => file.replace(/\.yaml$/, ""))
   .sort();
 
-/** `orrery new [system]`: a first experiment, and what a project needs around it. */
+/** `orrery new [system]`: creates an example experiment and the project files that it needs. */
 export const command = new Command()
   .argument(
     "[system]",
@@ -80,7 +80,10 @@ const isExperimentFile = (file: string): boolean =>
 const includedBy = (experiment: string): string[] =>
   [...example(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
 
-/** Returns the files of an example by path. Variants of an example share included files, so identical ones are left out. */
+/**
+ * Returns the contents of an example's files by path. Variants of an example share included files, so a file that
+ * already exists with the same contents is skipped.
+ */
 function exampleFiles(experiment: string, included: readonly string[]): Map<string, string> {
   const missing = included.filter((file) => !existsSync(file) || readFileSync(file, "utf8") !== example(file));
   return new Map([
@@ -89,7 +92,7 @@ function exampleFiles(experiment: string, included: readonly string[]): Map<stri
   ]);
 }
 
-/** @throws InputError when one of the files is there */
+/** @throws InputError if any of the files already exists */
 function refuseToReplace(files: readonly string[]): void {
   const fix = "Remove or rename it, or run the command in another folder.";
   const problems = files
@@ -98,14 +101,14 @@ function refuseToReplace(files: readonly string[]): void {
   if (problems.length > 0) throw new InputError(problems);
 }
 
-/** An example with the schema's path from here, by which editors complete and check it. */
+/** Returns an example with a relative path to the JSON Schema, which editors use for completion and validation. */
 function firstExperiment(file: string): string {
   const schema = relative(process.cwd(), join(sourceRoot, "schema/experiment.schema.json"));
   const text = example(file).replace(/^# yaml-language-server:.*\n/, "");
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
 }
 
-/** The npm packages that files of the examples import, in the versions that Orrery itself depends on. */
+/** Returns the npm packages that the given example files import, pinned to the versions that Orrery depends on. */
 function packagesImportedBy(files: readonly string[]): string[] {
   const manifest = JSON.parse(readFileSync(join(sourceRoot, "package.json"), "utf8"));
   return Object.entries<string>(manifest.dependencies)
@@ -115,7 +118,10 @@ function packagesImportedBy(files: readonly string[]): string[] {
 
 const holderSchema = z.object({ dependencies: z.object({ orrery: z.string() }) });
 
-/** A package.json that installs this Orrery: its checkout, or the place that npx has it from. */
+/**
+ * Returns a package.json that depends on the running copy of Orrery: either its checkout or the source that npx
+ * installed it from.
+ */
 async function packageFile(project: string): Promise<string> {
   const dependencies = { orrery: await ownSpecifier(project) };
   return `${JSON.stringify({ private: true, type: "module", dependencies }, null, 2)}\n`;
@@ -128,7 +134,11 @@ async function ownSpecifier(project: string): Promise<string> {
   return orrery.startsWith("file:") ? `file:${relative(project, resolve(holder, orrery.slice(5)))}` : orrery;
 }
 
-/** Adds what commands make to a .gitignore. @returns false when it says all of that already */
+/**
+ * Adds the entries for generated files to a .gitignore.
+ *
+ * @returns false if all entries were already present
+ */
 async function ignoreMade(file: string): Promise<boolean> {
   const text = existsSync(file) ? await readFile(file, "utf8") : "";
   const missing = ignored.filter((line) => !text.split(/\r?\n/).includes(line));

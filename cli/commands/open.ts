@@ -35,10 +35,10 @@ const observed = (["prometheus", "jaeger", "grafana"] as const).map((name): Page
 const ofNetworks = Object.values(systems).flatMap(({ pages }) =>
   pages.map((page: Page): Page => ({ ...page, setting: `network.${page.setting}` })),
 );
-/** All pages by the names they are opened by, each with the setting of the experiment that asks for it. */
+/** All web pages by name, each with the experiment setting that enables it. */
 const pages = new Map([...observed, ...ofNetworks].map((page) => [page.name, page]));
 
-/** `orrery open <page> [experiment]`: a page of an experiment or of what watches it, or a run's report. */
+/** `orrery open <page> [experiment]`: opens a network's web page, an observability dashboard or a run's report. */
 export const command = deployedCommand()
   .addArgument(new Argument("<page>", "page to open").choices([...pages.keys(), "report"]))
   .argument("[experiment]", `${deployedArgument}; required if several are deployed. For report: experiment/run-id`)
@@ -57,13 +57,16 @@ async function openReport(run: string | undefined, options: OpenOptions, { conso
   if (run === undefined) {
     throw refusal("report", "no run was specified.", "Write `orrery open report <experiment>[/<run-id>]`.");
   }
-  const { judge } = await import("../stages/judge/judge.ts"); // loads slowly
+  const { judge } = await import("../stages/judge/judge.ts"); // Imported lazily, because it loads slowly.
   const { reports } = await judge(await findRun(resolve(options.results), run));
   console.result(reports.html, { report: reports.html });
   if (options.browser) openInBrowser(reports.html, console);
 }
 
-/** Opens a page where an Ingress serves it, or serves it until the command is interrupted. */
+/**
+ * Opens a page through its Ingress. Without a reachable Ingress, it forwards a local port until the command is
+ * interrupted.
+ */
 async function openPage(
   page: Page,
   argument: string | undefined,
@@ -96,7 +99,7 @@ async function openPage(
   }
 }
 
-/** Any pod that serves the page and is ready: all show the same. */
+/** Returns any ready pod that serves the page. All such pods serve the same content. */
 async function readyPod(config: KubeConfig, { name, port }: Page, namespace: string): Promise<PodPort> {
   const pod = (await readyPodsOf(config, namespace, name))[0]?.metadata?.name;
   if (pod !== undefined) return { namespace, pod, port };
@@ -107,9 +110,9 @@ async function readyPod(config: KubeConfig, { name, port }: Page, namespace: str
 }
 
 /**
- * Finds the Service of a page by its labels.
+ * Returns the namespace of the Service that serves a page, found by its labels.
  *
- * @throws InputError when it runs nowhere, or in several namespaces and none was named
+ * @throws InputError if no namespace has the Service, or if several do and no experiment was specified
  */
 async function namespaceWith(config: KubeConfig, { name, setting }: Page, experiment?: string): Promise<string> {
   const ofExperiment = experiment === undefined ? "" : `,${instanceLabel}=${experiment}`;
@@ -132,7 +135,7 @@ function portOf({ port }: OpenOptions): number {
   throw refusal("--port", `${port} is not a valid port.`, "Use a number from 0 (any free port) to 65535.");
 }
 
-/** Jaeger's address: its page or, where the program was built without one, what can be asked. */
+/** Returns the URL of the Jaeger UI, or of its query API if Jaeger was built without the UI. */
 async function jaegerAddress(url: string, console: Session["console"]): Promise<string> {
   const page = await (await fetch(`${url}/`)).text();
   if (!page.includes("placeholder for the Jaeger UI")) return url;

@@ -10,7 +10,7 @@ import { openOrCreateStack } from "../stages/prepare/stack.ts";
 import { type ChosenTarget, chooseTarget } from "../stages/prepare/target.ts";
 import { type DeploymentOptions, deploymentCommand, openSession } from "../terminal/session.ts";
 
-/** `orrery preview <experiment>`: what `up` would change; without a cluster, what it would make. */
+/** `orrery preview <experiment>`: shows what `up` would change. Without a cluster, it shows what `up` would create. */
 export const command = deploymentCommand().action(async (files: string[], given: DeploymentOptions) => {
   const session = openSession(given);
   const loaded = await readExperiment(files, session, given);
@@ -19,7 +19,7 @@ export const command = deploymentCommand().action(async (files: string[], given:
   const connection = await chosen.module.find(chosen.settings).catch((error: unknown) => {
     const isNamed = options.target !== undefined || options.context !== undefined;
     if (isNamed || !(error instanceof EnvironmentError)) throw error;
-    session.console.info(error.what); // a plan needs no cluster
+    session.console.info(error.what); // The full plan can be shown without a cluster.
     return undefined;
   });
   if (connection === undefined) {
@@ -45,11 +45,11 @@ export const command = deploymentCommand().action(async (files: string[], given:
   session.console.result([...lines, text].join("\n"), { cluster: true, stack: stack.name, changes, data });
 });
 
-/** Every resource that `up` would make where there is none. */
+/** Returns every resource that `up` would create on an empty cluster. */
 const wholePlan = async ({ name, settings }: ChosenTarget, { experiment }: LoadedExperiment) =>
   await sampleGraph(experiment, { target: await targetTraits(name, settings.options) });
 
-/** The resources as an indented tree by component. */
+/** Formats the resources as an indented tree, grouped by component. */
 function planText(resources: readonly RenderedResource[]): string {
   const lines = resources
     .filter((resource) => !resource.type.startsWith("pulumi:providers:"))

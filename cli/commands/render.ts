@@ -35,8 +35,8 @@ interface RenderOptions extends CommonOptions {
 }
 
 /**
- * `orrery render <experiment>`: the manifests, without a cluster, for people and for those who reconcile in-cluster. They
- * are for any cluster unless a target is chosen.
+ * `orrery render <experiment>`: writes the manifests without using a cluster, for review or for GitOps tools. The
+ * manifests suit any cluster unless a target is chosen.
  */
 export const command = targetCommand()
   .argument(...filesArgument)
@@ -69,7 +69,10 @@ export const command = targetCommand()
     }
   });
 
-/** `--branch` and `--namespace` have defaults, so nobody can tell whether they are given. */
+/**
+ * Warns about options that the chosen format ignores. `--branch` and `--namespace` are not checked, because their
+ * defaults hide whether they were passed.
+ */
 function warnOfIdleOptions({ output, rootSecret, repository, as }: RenderOptions, { console }: Session): void {
   const uses: readonly (readonly [string, string | undefined, readonly string[]])[] = [
     ["--output", output, ["kustomize"]],
@@ -93,7 +96,7 @@ async function graphOf(experiment: Experiment, options: RenderOptions, { console
   return { resources, secrets };
 }
 
-/** The secret in a file, made where there is none: the same file gives the same keys again. */
+/** Reads the root secret from a file, creating the file if it is missing. The same file always yields the same keys. */
 async function readRootSecret(file: string): Promise<string> {
   const fresh = randomBytes(32).toString("hex");
   const text = await writeFile(file, `${fresh}\n`, { flag: "wx", mode: 0o600 }).then(
@@ -122,7 +125,10 @@ async function writeKustomization(experiment: Experiment, options: RenderOptions
   });
 }
 
-/** The operator's pods have no kubeconfig: they deploy to the cluster they are in, from images it can pull. */
+/**
+ * Renders the Stack for the Pulumi operator. The operator's pods have no kubeconfig, so they deploy to their own
+ * cluster, which must be able to pull the images.
+ */
 async function stackOf(loaded: LoadedExperiment, options: RenderOptions): Promise<string> {
   const { experiment } = loaded;
   const { name, module, settings } = await chooseTarget(options, false);

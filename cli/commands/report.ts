@@ -18,7 +18,7 @@ interface ReportOptions extends ResultsOptions {
   readonly baselines: string;
 }
 
-/** `orrery report <experiment>[/<run>]`: judge a run again from its raw results. */
+/** `orrery report <experiment>[/<run>]`: recomputes a run's verdict and reports from its raw results. */
 export const command = new Command()
   .argument("<run>", "experiment/run-id, or an experiment name for its latest run")
   .option("-o, --results <folder>", "results folder", "results")
@@ -53,7 +53,9 @@ export const command = new Command()
     }
   });
 
-/** A stored baseline of that name, or else the runs the argument names. */
+/**
+ * Returns the chart overlay for the saved baseline with this name or, if there is none, for the comma-separated runs.
+ */
 async function overlayOf(argument: string, results: string, baselines: string): Promise<NamedOverlay> {
   const stored = isBaselineName(argument) ? await readBaseline(resolve(baselines), argument) : undefined;
   if (stored !== undefined) {
@@ -63,7 +65,7 @@ async function overlayOf(argument: string, results: string, baselines: string): 
   return await overlayOfRuns(folders.map((folder) => basename(folder)).join(", "), folders);
 }
 
-/** `results/<experiment>/index.html`. */
+/** Writes `results/<experiment>/index.html`. */
 async function makeIndex(results: string, argument: string, { console }: Session): Promise<void> {
   const [experiment = ""] = argument.split("/");
   const folders = await runFolders(results, experiment);

@@ -7,7 +7,7 @@ import { readExperiment } from "../read-experiment.ts";
 import type { RunOnceOptions } from "../stages/run.ts";
 import { type CommonOptions, openSession, targetCommand } from "../terminal/session.ts";
 
-/** `orrery rerun <run>`: the experiment of a run once more. */
+/** `orrery rerun <run>`: repeats the experiment of an earlier run. */
 export const command = targetCommand()
   .argument("<run>", "experiment/run-id, or an experiment name for its latest run")
   .option("-o, --results <folder>", "results folder", "results")
@@ -19,7 +19,7 @@ export const command = targetCommand()
     const earlier = await readRunRecord(folder);
     const options = { ...(await placeOf(folder, given)), ...given };
     const loaded = await readExperiment([join(folder, "experiment.yaml")], session);
-    // Pulumi and the Kubernetes client load slowly; mistakes are told at once.
+    // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
     const { runOnce } = await import("../stages/run.ts");
     await runOnce(loaded, { ...options, results }, session, ({ analysis }) => {
       const differences = differencesSince(earlier.record, recordOf(analysis).record);
@@ -31,7 +31,7 @@ export const command = targetCommand()
     });
   });
 
-/** Options that lead to the cluster of a run, where the command line names none. */
+/** Returns the options that select the earlier run's cluster, unless the command line already selects a cluster. */
 async function placeOf(
   folder: string,
   { target, context }: CommonOptions,

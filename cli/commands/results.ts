@@ -6,7 +6,7 @@ import { readSummary } from "../../analysis/stored-summary.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
-/** `orrery results [experiment]`: the runs that are kept. */
+/** `orrery results [experiment]`: lists the stored runs and their verdicts. */
 export const command = new Command()
   .argument("[experiment]", "list only this experiment's runs")
   .option("-o, --results <folder>", "results folder", "results")

@@ -2,7 +2,7 @@ import { readExperiment } from "../read-experiment.ts";
 import type { RunOnceOptions } from "../stages/run.ts";
 import { deploymentCommand, openSession } from "../terminal/session.ts";
 
-/** `orrery run <experiment>`: deploy, run, judge. */
+/** `orrery run <experiment>`: deploys the network, runs the workload and computes the verdict. */
 export const command = deploymentCommand()
   .option("-o, --results <folder>", "results folder", "results")
   .option("--destroy", "destroy the network after the run, whatever the verdict, unless it existed before the run")

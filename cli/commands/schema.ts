@@ -2,7 +2,10 @@ import { Command } from "commander";
 import { experimentJsonSchema } from "../../schema/json-schema.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
-/** `orrery schema`: what editors complete and check experiments by, with the systems of `orrery.config.ts`. */
+/**
+ * `orrery schema`: prints the JSON Schema that editors use to complete and validate experiments. It includes the
+ * systems from `orrery.config.ts`.
+ */
 export const command = new Command()
   .option("--json", "no effect: the output is always JSON")
   .action((options: CommonOptions) => {

@@ -28,7 +28,7 @@ Predefined queries: ${Object.entries(namedQueries)
 Example: orrery sql kv "SELECT operation, quantile_disc(latency_us, 0.99) FROM events GROUP BY ALL"
 What each column means: docs/results.md`;
 
-/** `orrery sql <run...> "<query>"`: questions to the raw results, in SQL. */
+/** `orrery sql <run...> "<query>"`: queries raw results with SQL. */
 export const command = new Command()
   .argument(
     "<run...>",
@@ -48,7 +48,8 @@ export const command = new Command()
     const named = await Promise.all(runs.map((run) => foldersOf(results, run)));
     const folders = named.flatMap(({ runs: found }) => found);
     const studies = named.flatMap(({ study }) => study ?? []);
-    const { ResultsDatabase } = await import("../../analysis/sql/database.ts"); // DuckDB's library is large
+    // Imported lazily, because the DuckDB library is large.
+    const { ResultsDatabase } = await import("../../analysis/sql/database.ts");
     const database = await ResultsDatabase.open([...new Set(folders)], studies);
     try {
       const result = await database.query(sql);
@@ -61,7 +62,7 @@ export const command = new Command()
     }
   });
 
-/** The folder of a run, or those of a study's valid runs and its table. */
+/** Resolves an argument to a run folder or, for a study, to the folders of its valid runs and its table file. */
 async function foldersOf(
   results: string,
   argument: string,
@@ -108,5 +109,5 @@ function plainTable({ columns, rows }: SqlResult): string {
   return [line(columns, rows[0] ?? []), ...cells.map((row, at) => line(row, rows[at] ?? []))].join("\n");
 }
 
-/** At most four decimals: the table is for reading, CSV and JSON have every digit. */
+/** Rounds to at most four decimals for the text table. CSV and JSON output keep full precision. */
 const rounded = (value: number): string => String(Math.round(value * 1e4) / 1e4);

@@ -12,7 +12,7 @@ import { type CommonOptions, deployedArgument, deployedCommand, openSession } fr
 
 const outputsSchema = z.object({ namespace: z.string(), members: z.array(endpointSchema) });
 
-/** `orrery status <experiment>`: the members of a deployed network and how each is. */
+/** `orrery status <experiment>`: shows the status of each member of a deployed network. */
 export const command = deployedCommand()
   .argument("<experiment>", deployedArgument)
   .action(async (experiment: string, options: CommonOptions) => {
@@ -27,7 +27,8 @@ export const command = deployedCommand()
     const api = coreApi(kubeConfigOf((await placeOf(stack)).connection));
     const pods = await api.listNamespacedPod({ namespace });
     const { items: nodes } = await api.listNode().catch((error: unknown) => {
-      if (error instanceof ApiException && error.code === 403) return { items: [] }; // the pods still name their nodes
+      // Without permission to list nodes, the node names are still available from the pods.
+      if (error instanceof ApiException && error.code === 403) return { items: [] };
       throw error;
     });
     const statuses = memberStatuses(members, pods.items, await connections(api, namespace, members), nodes);
@@ -37,7 +38,9 @@ export const command = deployedCommand()
     session.console.result(statusText(statuses), { stack: stack.name, namespace, ready, members: statuses });
   });
 
-/** Ids that each member is connected to, by pod; those that do not answer are left out. */
+/**
+ * Returns the IDs of the peers that each member is connected to, by pod name. Members that do not respond are omitted.
+ */
 async function connections(api: CoreV1Api, namespace: string, members: readonly Endpoint[]) {
   const answers = await Promise.all(
     members.map(async (member): Promise<[string, readonly string[]] | undefined> => {
@@ -46,7 +49,7 @@ async function connections(api: CoreV1Api, namespace: string, members: readonly 
       const { path, port, idsIn } = request;
       const text = await api
         .connectPostNamespacedPodProxyWithPath({ name: `${member.pod}:${port}`, namespace, path })
-        .catch(() => undefined); // a member that is down: its pod says so
+        .catch(() => undefined); // If the member is down, its pod status already shows that.
       if (text === undefined) return undefined;
       return [member.pod, idsIn(typeof text === "string" ? JSON.parse(text) : text)];
     }),

@@ -12,7 +12,7 @@ interface StudyCommandOptions extends StudyOptions {
   readonly open?: boolean;
 }
 
-/** `orrery study <file>`: many runs of an experiment, with other values in each. */
+/** `orrery study <file>`: runs an experiment many times with different parameter values. */
 export const command = targetCommand()
   .argument("<file>", "study file, such as examples/study-kv.yaml")
   .option(...setOption)

@@ -13,7 +13,7 @@ interface UiOptions extends ResultsOptions {
   readonly open: boolean;
 }
 
-/** `orrery ui`: runs under way and those that are kept, as pages in a browser. */
+/** `orrery ui`: serves the web UI for live and past runs. */
 export const command = new Command()
   .argument("[run]", "experiment/run-id to open (default: the run in progress, or the list of runs)")
   .option("-o, --results <folder>", "results folder", "results")
@@ -34,7 +34,8 @@ export const command = new Command()
       console.result(url, { url });
       if (options.open && console.terminal) openInBrowser(url, console);
       console.info("press Ctrl-C to stop; runs are not affected");
-      const isOver = [once(signals.command, "abort"), ...(process.connected ? [once(process, "disconnect")] : [])]; // see page-of-run.ts
+      // When this command runs as a child process (see cli/ui/serve-run.ts), it also stops when the parent disconnects.
+      const isOver = [once(signals.command, "abort"), ...(process.connected ? [once(process, "disconnect")] : [])];
       if (!signals.command.aborted) await Promise.race(isOver);
     } finally {
       await page.close();

@@ -1,7 +1,7 @@
 import { readExperiment } from "../read-experiment.ts";
 import { type DeploymentOptions, deploymentCommand, openSession } from "../terminal/session.ts";
 
-/** `orrery up <experiment>`: deploy the network, without a run. */
+/** `orrery up <experiment>`: deploys the network without running the workload. */
 export const command = deploymentCommand().action(async (files: string[], options: DeploymentOptions) => {
   const session = openSession(options);
   const loaded = await readExperiment(files, session, options);

@@ -10,7 +10,9 @@ import { describeLive, type LiveView, liveView, renderLive, smoothRates } from "
 import { readerGone } from "../terminal/pipes.ts";
 import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
 
-/** `orrery watch [experiment]`: a run in progress, seen from another terminal. Ends with the run; press Ctrl-C to stop sooner. */
+/**
+ * `orrery watch [experiment]`: shows a run in progress from another terminal. It exits when the run ends or on Ctrl-C.
+ */
 export const command = deployedCommand()
   .argument("[experiment]", `${deployedArgument}; optional if there is only one stack`)
   .action(async (argument: string | undefined, options: CommonOptions) => {
@@ -28,7 +30,7 @@ export const command = deployedCommand()
     }
   });
 
-/** The conductor of the run a stack names. */
+/** Returns a conductor client for the stack's current run. */
 async function runOf(stack: ExperimentStack): Promise<ConductorClient> {
   const { run } = await storedSettings(stack.name);
   if (run === undefined) {
@@ -38,17 +40,17 @@ async function runOf(stack: ExperimentStack): Promise<ConductorClient> {
   return conductorOf(connection, experiment, run, await stack.rootSecret());
 }
 
-/** A terminal or a stream that shows a view. */
+/** An output that displays the live view of a run, such as a terminal or a stream. */
 export interface Screen {
   show(view: LiveView): void;
-  /** There is nothing to show yet, and why. */
+  /** Displays the reason why there is nothing to show yet. */
   wait(reason: string): void;
   end(): void;
 }
 
 const everyMs = 1_000;
 
-/** Shows the run until it is complete or the signal says stop; a conductor that does not answer is asked again. */
+/** Polls the conductor and shows the run until it is complete or `stop` is aborted. Failed requests are retried. */
 export async function follow(
   conductor: Pick<ConductorClient, "status" | "spec">,
   stop: AbortSignal,
@@ -69,22 +71,22 @@ export async function follow(
         }
       }
     } catch (error) {
-      // The network may be about to come up, or the conductor be on its way to another node: asked again.
+      // The network may still be starting, or the conductor may be moving to another node, so polling continues.
       if (!(error instanceof RunFailure)) throw error;
       screen.wait(error.message);
     }
     const leftMs = Math.max(0, askedAtMs + everyMs - Date.now());
-    await delay(leftMs, undefined, { signal: stop }).catch(() => undefined); // told to stop
+    await delay(leftMs, undefined, { signal: stop }).catch(() => undefined); // An abort ends the loop.
   }
 }
 
-/** One JSON document a line, a second. */
+/** Prints one JSON document per line, once per second. */
 function jsonScreen(): Screen {
   const write = (value: object): void => void process.stdout.write(`${JSON.stringify(value)}\n`);
   return { show: write, wait: (reason) => write({ phase: "waiting", reason }), end: () => {} };
 }
 
-/** A line every few seconds and at every change of phase, for logs and pipes. */
+/** Prints a line every few seconds and at every phase change. Used for logs and pipes. */
 function lineScreen(): Screen {
   let last = { phase: "", atMs: 0 };
   const steady = smoothRates();
@@ -101,7 +103,7 @@ function lineScreen(): Screen {
   };
 }
 
-/** A picture that changes in place, drawn anew when the terminal changes its size. */
+/** Updates the view in place, and redraws it when the terminal is resized. */
 function terminalScreen(): Screen {
   const update = createLogUpdate(process.stdout, { showCursor: false });
   const rates: number[] = [];

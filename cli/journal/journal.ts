@@ -7,27 +7,27 @@ import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
 import type { Console } from "../terminal/console.ts";
 import { noteUncollected } from "./uncollected.ts";
 
-/** The journal is written to at least this often, so that readers see that its command lives. */
+/** The maximum interval between journal writes, so that readers can detect that the command is still alive. */
 const heartbeatMs = 5_000;
 
-/** File of a run's journal while the run is under way. */
+/** Returns the path of the journal of a run in progress. */
 export const journalOf = (results: string, experiment: string, run: string): string =>
   join(results, experiment, `${run}${uncollectedSuffix}`, "journal.jsonl");
 
 type News = Omit<JournalLine, "schema" | "atMs">;
 
-/** The progress of a run, written to a file for the page of `orrery ui`. The run does not depend on it. */
+/** Records the progress of a run in a file that `orrery ui` reads. The run does not depend on the journal. */
 export interface RunJournal {
   note(news: News): void;
-  /** Writes down whatever the command says there. */
+  /** A console that also records every message in the journal. */
   readonly console: Console;
   close(): void;
 }
 
 /**
- * Notes that a run has begun, so that it can be collected whatever becomes of the command, and begins its journal.
+ * Marks a run as started, so that it can be collected even if the command is killed, and opens its journal.
  *
- * @throws EnvironmentError when the note cannot be written
+ * @throws EnvironmentError if the marker file cannot be written
  */
 export async function beginJournal(
   results: string,
@@ -87,7 +87,10 @@ function notedConsole(console: Console, note: (news: News) => void): Console {
   };
 }
 
-/** A conductor whose answers are written down, the same faults once. */
+/**
+ * Wraps a conductor client so that its responses are recorded in the journal. The fault list is recorded only when it
+ * changes.
+ */
 export function notedConductor(
   conductor: { status(): Promise<RunStatus | undefined>; spec(): Promise<RunSpec> },
   { note }: Pick<RunJournal, "note">,

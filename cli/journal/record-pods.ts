@@ -6,30 +6,33 @@ import { isMember, lastingStatuses } from "../../workloads/conductor/pod.ts";
 import { isReady } from "../cluster/pods.ts";
 import type { RunJournal } from "./journal.ts";
 
-/** Shortest pause between two looks; long answers make it longer, so that looking takes no more than a fiftieth of the time. */
+/** The minimum delay between polls. Slow responses lengthen the delay, so that polling uses at most 2% of the time. */
 const pauseMs = 3_000;
 const tailLines = 12;
 
 type Api = Pick<CoreV1Api, "listNamespacedPod" | "readNamespacedPodLog">;
 
-/** Writes the pods of a network into the journal of a run until told to stop, with the last lines of programs that end. */
+/**
+ * Records a network's pods in a run's journal until `stop` is aborted, including the last log lines of containers that
+ * exit.
+ */
 export async function notePods(api: Api, namespace: string, journal: Pick<RunJournal, "note">, stop: AbortSignal) {
   const look = podNotes(api, namespace, journal);
   while (!stop.aborted) {
     const beganMs = performance.now();
-    await look().catch(() => undefined); // a cluster that does not answer is told by those who need it
+    await look().catch(() => undefined); // An unreachable cluster is reported by the stages that depend on it.
     await delay(Math.max(pauseMs, 50 * (performance.now() - beganMs)), undefined, { signal: stop }).catch(
-      () => undefined, // told to stop
+      () => undefined, // An abort ends the loop.
     );
   }
 }
 
-/** A look at the pods that notes what is new. */
+/** Returns a function that polls the pods once and records any changes in the journal. */
 export function podNotes(api: Api, namespace: string, { note }: Pick<RunJournal, "note">, sinceMs = Date.now()) {
   const told = new Set<string>();
   let known = "";
   return async (): Promise<void> => {
-    // From the API server's memory: nothing here depends on the last instant.
+    // `resourceVersion: "0"` reads from the API server's cache. Slightly stale data is acceptable here.
     const { items } = await api.listNamespacedPod({ namespace, labelSelector: networkSelector, resourceVersion: "0" });
     const pods = items.map(memberPod);
     const now = JSON.stringify(pods);
@@ -59,7 +62,7 @@ function memberPod({ metadata, spec, status }: V1Pod): MemberPod {
   };
 }
 
-/** Empty where the container is gone with its log. */
+/** Returns the last log lines of a terminated container, or an empty string if its log is no longer available. */
 async function lastLines(
   api: Api,
   { metadata }: V1Pod,

@@ -7,14 +7,17 @@ import { refusal } from "../../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment } from "../../schema/load.ts";
 import { fileError } from "../../toolchain/file-errors.ts";
 
-/** The experiment of a run that is under way: all that `orrery collect` needs beside the conductor. */
+/**
+ * Returns the path of the saved experiment of a run in progress. `orrery collect` needs only this file and the
+ * conductor.
+ */
 const noteOf = (results: string, experiment: string, run: string): string =>
   join(results, experiment, `${run}${uncollectedSuffix}`, "experiment.yaml");
 
 /**
- * Notes that a run has begun, so that it can be collected whatever becomes of the command.
+ * Marks a run as started by saving its experiment, so that it can be collected even if the command is killed.
  *
- * @throws EnvironmentError when the note cannot be written
+ * @throws EnvironmentError if the file cannot be written
  */
 export async function noteUncollected(
   results: string,
@@ -37,14 +40,15 @@ export async function forgetUncollected(
 ): Promise<void> {
   // The journal creates its file asynchronously, so the folder can gain an entry during the removal.
   await rm(dirname(noteOf(results, experiment.name, run)), { recursive: true, force: true, maxRetries: 3 });
-  await rmdir(join(results, experiment.name)).catch(() => undefined); // it stays where it has other runs
+  // The removal fails, as intended, if the folder contains other runs.
+  await rmdir(join(results, experiment.name)).catch(() => undefined);
 }
 
 /**
- * A run that was begun and not collected.
+ * Finds a run that was started but not collected.
  *
- * @param argument `<experiment>/<run-id>`, or `<experiment>` for the newest
- * @throws InputError when there is none
+ * @param argument `<experiment>/<run-id>`, or `<experiment>` for the newest such run
+ * @throws InputError if there is no such run
  */
 export async function findUncollected(
   results: string,

@@ -4,33 +4,33 @@ import { z } from "zod";
 import { RunFailure } from "../../schema/errors.ts";
 import { jsonOf } from "../../workloads/core/exchange.ts";
 
-/** A member of a store that is deployed, at an address that this machine reaches. */
+/** A member of a deployed store, with a URL that is reachable from this machine. */
 export interface Member {
   readonly pod: string;
   readonly url: string;
 }
 
-/** Limits of one command. */
+/** The cancellation and retry settings for one command. */
 export interface Patience {
-  /** Nobody wants the answer any more. */
+  /** Cancels the command. */
   readonly signal: AbortSignal;
-  /** A request that no member could take is tried again for so long, ms. */
+  /** How long to retry a request that no member accepts, in milliseconds. */
   readonly retryMs: number;
 }
 
-/** A member gives up a request after 5 s, and says so. */
+/** The client-side timeout. It exceeds the 5 s after which a member responds with its own timeout error. */
 const answerMs = 10_000;
 const probeMs = 1_000;
 const pauseMs = 200;
-/** Of a log. */
+/** The number of log entries to show. */
 const shownEntries = 20;
 
 const noPods = "none has a running pod; scale StatefulSet kv up, or see `orrery status`";
 
-/** The status of an answer that says: surely nothing was done. See nodes/kv/README.md. */
+/** The HTTP status which guarantees that a request had no effect. See nodes/kv/README.md. */
 const refused = 503;
 
-/** A new connection for each request: a pod that was replaced is reached at once. */
+/** Opens a new connection for each request, so that a replaced pod is reached immediately. */
 const agent = new Agent({ pipelining: 0 });
 
 interface Call {
@@ -62,23 +62,26 @@ const statusSchema = z.object({
 /** The newest entries of a member's log. */
 export type MemberLog = z.output<typeof logSchema> & { readonly member: string };
 
-/** A member's view of itself and the group, or the reason why it gives none. */
+/** A member's view of itself and its group, or the reason why that view is unavailable. */
 export interface MemberStatus {
   readonly pod: string;
   readonly view?: z.output<typeof statusSchema>;
   readonly problem?: string;
 }
 
-/** A key-value store as people use it: one request after the other, and clear words when there is no answer. */
+/**
+ * An interactive client for the key-value store. It sends requests one at a time and reports failures in readable
+ * messages.
+ */
 export class KvClient {
   readonly #members: () => Promise<readonly Member[]>;
 
-  /** @param members The members that have a pod now. */
+  /** @param members Returns the members that currently have a running pod. */
   constructor(members: () => Promise<readonly Member[]>) {
     this.#members = members;
   }
 
-  /** Writes by way of a member; any that serves when none is named. */
+  /** Writes a value through the given member, or through any ready member if `pod` is undefined. */
   async put(key: string, value: string, pod: string | undefined, patience: Patience) {
     return await this.#write({ method: "PUT", path: pathOf(key), body: value }, pod, patience);
   }
@@ -87,7 +90,10 @@ export class KvClient {
     return await this.#write({ method: "DELETE", path: pathOf(key) }, pod, patience);
   }
 
-  /** The newest value, by any member that serves; or what a certain member has now, which may be old. */
+  /**
+   * Reads the latest value through any ready member. If `pod` is set, it reads that member's local value, which may be
+   * stale.
+   */
   async get(key: string, pod: string | undefined, patience: Patience) {
     const path = pod === undefined ? pathOf(key) : `${pathOf(key)}?local=true`;
     const answer = await this.#ask({ method: "GET", path }, pod, patience);
@@ -95,7 +101,7 @@ export class KvClient {
     return { key, value: answer.status === 200 ? answer.text : null, member: answer.member.pod };
   }
 
-  /** The newest entries that a member has applied. */
+  /** Returns the newest log entries that a member has applied. */
   async log(pod: string | undefined, patience: Patience): Promise<MemberLog> {
     const { member, text } = await this.#ask({ method: "GET", path: "/debug/log?limit=0" }, pod, patience);
     const from = Math.max(0, logSchema.parse(JSON.parse(text)).appliedIndex - shownEntries);
@@ -123,7 +129,10 @@ export class KvClient {
     return { ...writtenSchema.parse(JSON.parse(answer.text)), member: answer.member.pod };
   }
 
-  /** Asks the member, or any that serves; again while there is none, and after an answer that says nothing was done. */
+  /**
+   * Sends a request to the given member, or to any ready member. It retries while no member is available, and after a
+   * response which guarantees that the request had no effect.
+   */
   async #ask(call: Call, pod: string | undefined, { signal, retryMs }: Patience): Promise<Answer> {
     const endMs = performance.now() + retryMs;
     for (;;) {
@@ -141,9 +150,10 @@ export class KvClient {
   }
 
   /**
-   * A member by name, or else the first that says it serves.
+   * Returns the named member or, without a name, the first member that reports ready.
    *
-   * @throws RunFailure when there is none now; one that has just joined is known to the cluster a little later
+   * @throws RunFailure if there is currently no such member. A member that has just joined is listed after a short
+   * delay.
    */
   async #member(pod: string | undefined, signal: AbortSignal): Promise<Member> {
     const members = await this.#members();
@@ -167,12 +177,12 @@ async function ready(member: Member, signal: AbortSignal): Promise<Member> {
   return member;
 }
 
-/** The reason in an answer that refuses something; undefined where it has none. */
+/** Extracts the error message from a response body, or returns undefined if it has none. */
 export const refusalIn = (text: string): string | undefined => errorSchema.safeParse(jsonOf(text)).data?.error;
 
 const wordsOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** The member's own words for what is wrong. */
+/** Converts an error response to a failure that contains the member's error message. */
 function problemOf({ member, status, text }: Answer): RunFailure {
   return new RunFailure(`${member.pod}: ${refusalIn(text) ?? `HTTP ${status} ${text.slice(0, 200)}`}`);
 }
@@ -187,7 +197,7 @@ async function send(member: Member, call: Call, signal: AbortSignal, limitMs: nu
       body,
       signal: AbortSignal.any([signal, limit]),
       headersTimeout: 0,
-      bodyTimeout: 0, // the signal has the limit
+      bodyTimeout: 0, // The abort signal enforces the timeout.
     });
     return { member, status: statusCode, text: await answer.text() };
   } catch (error) {

@@ -3,34 +3,37 @@ import { refusal } from "../../schema/errors.ts";
 import type { KvClient, MemberLog, MemberStatus, Patience } from "./client.ts";
 import type { DeployedStore } from "./store.ts";
 
-/** The result of a command: words for people, data for programs. */
+/** The result of a command, as text for display and as data for JSON output. */
 export interface Result {
   readonly text: string;
   readonly data: unknown;
 }
 
-/** A store as commands see it. */
+/** The store interfaces that commands operate on. */
 export interface Store {
   readonly client: KvClient;
   readonly pods: Pick<DeployedStore, "kill" | "pause" | "resume" | "reconfigure">;
 }
 
-/** Circumstances of one command. */
+/** The cancellation, retry and progress settings for one command. */
 export interface Call extends Patience {
-  /** Is told how a long command gets on. */
+  /** Called with progress messages during a long command. */
   readonly tell: (text: string) => void;
 }
 
 interface Command {
   readonly usage: string;
   readonly does: string;
-  /** @throws InputError when it does not take these words */
+  /** @throws InputError if the arguments are invalid */
   readonly run: (store: Store, words: readonly string[], call: Call) => Promise<Result>;
 }
 
 const key = z.string().min(1, "a key must not be empty");
 const value = z.string();
-/** Member p answers to port 800p in the OmniPaxos demo; its pod here is `kv-<p - 1>`. */
+/**
+ * Accepts a pod name or a port from the OmniPaxos demo. There, member p listens on port 800p; its pod here is `kv-<p -
+ * 1>`.
+ */
 const member = z
   .string()
   .regex(/^(800[1-9]|kv-[0-8])$/, {
@@ -100,7 +103,7 @@ const commands: Readonly<Record<string, Command>> = {
   })),
 };
 
-/** A command that does something to one member, whose name its data has by a word for that. */
+/** Defines a command that acts on one member. The result data holds the member's name under the key `dataKey`. */
 function act(verb: "kill" | "pause" | "resume", does: string, said: string, word: string): Command {
   return command(`${verb} <member>`, does, z.tuple([member]), async (store, [at]) => {
     await store.pods[verb](at);
@@ -125,8 +128,9 @@ function statusText(members: readonly MemberStatus[]): string {
 }
 
 /**
- * Entries have the member that took the request: the first number of a proposal is its ordinal and one. A member whose
- * leader was lost proposes again what it had proposed; the copies have no effect.
+ * Formats a member's log, showing which member accepted each request. The first number of a proposal ID is that
+ * member's ordinal plus one. A member resubmits its proposals after it loses its leader; these duplicates have no
+ * effect.
  */
 function logText({ member, compactedIndex, appliedIndex, digest, entries }: MemberLog): string {
   const lines = entries.map(({ index, operation, key, proposal }, place) => {
@@ -139,7 +143,7 @@ function logText({ member, compactedIndex, appliedIndex, digest, entries }: Memb
   return [`${member}:`, ...trimmed, ...lines, `digest of all ${appliedIndex}: ${digest.slice(0, 16)}`].join("\n");
 }
 
-/** Carries out one line of the prompt, or the words of a command line. */
+/** Executes one command, entered at the prompt or passed as command-line arguments. */
 export async function carryOut(store: Store, [name = "", ...words]: readonly string[], call: Call): Promise<Result> {
   const found = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (found === undefined) {
@@ -150,7 +154,7 @@ export async function carryOut(store: Store, [name = "", ...words]: readonly str
 
 export const commandNames = Object.keys(commands);
 
-/** All commands, one a line. */
+/** Returns the help text, with one line per command. */
 export function helpText(): string {
   const width = Math.max(...Object.values(commands).map(({ usage }) => usage.length));
   return Object.values(commands)

@@ -5,31 +5,32 @@ export interface PromptOptions {
   readonly input: Readable;
   readonly output: Writable;
   readonly errors: Writable;
-  /** A person types; otherwise the lines are those of a script. */
+  /** True if the input is an interactive terminal, and false if it is a script. */
   readonly terminal: boolean;
-  /** Words that the tab key completes. */
+  /** The command names for tab completion. */
   readonly words: readonly string[];
-  /** Ends everything that is under way. */
+  /** Cancels all running commands. */
   readonly signal: AbortSignal;
 }
 
-/** Carries out a command, and answers what there is to print. */
+/** Executes a command and returns the text to print. */
 type CarryOut = (
   words: readonly string[],
   call: {
     readonly signal: AbortSignal;
-    /** Prints how it gets on. */
+    /** Prints a progress message. */
     readonly tell: (text: string) => void;
-    /** False for a command that nobody waits for. */
+    /** False for a background command. */
     readonly waits: boolean;
   },
 ) => Promise<string>;
 
 /**
- * Reads commands line by line until `exit` or the end of the input. What fails gives an error and ends nothing. Ctrl-C ends
- * the command that is under way, or clears the line. A command with `&` behind it is not waited for until the end.
+ * Reads commands line by line until `exit` or the end of the input. A failed command prints an error, and reading
+ * continues. Ctrl-C cancels the running command or clears the line. A command that ends with `&` runs in the background
+ * and is awaited on exit.
  *
- * @returns how many commands failed
+ * @returns the number of commands that failed
  */
 export async function readCommands(
   { input, output, errors, terminal, words, signal }: PromptOptions,
@@ -44,8 +45,8 @@ export async function readCommands(
   });
   let isClosed = false;
   let failed = 0;
-  let current: AbortController | undefined; // interrupts the command that is waited for
-  /** Shows the prompt, with what is being typed. */
+  let current: AbortController | undefined; // Cancels the foreground command.
+  /** Redraws the prompt and the partially typed line. */
   const show = (): void => {
     if (terminal && !isClosed) lines.prompt(true);
   };
@@ -77,7 +78,8 @@ export async function readCommands(
   lines.on("SIGINT", () => {
     if (current !== undefined) return current.abort();
     output.write("^C\n");
-    for (const name of ["e", "u"]) lines.write(null, { ctrl: true, name }); // clears the line
+    // Ctrl-E followed by Ctrl-U clears the line.
+    for (const name of ["e", "u"]) lines.write(null, { ctrl: true, name });
   });
 
   const notWaitedFor: Promise<void>[] = [];
@@ -89,12 +91,13 @@ export async function readCommands(
     else if (command.length > 0) await run(command, true);
     show();
   }
-  if (terminal) output.write("exit\n"); // as shells do: the cursor may be behind the prompt
+  // Like a shell, print "exit" to end the line, because the cursor may still be after the prompt.
+  if (terminal) output.write("exit\n");
   await Promise.all(notWaitedFor);
   return failed;
 }
 
-/** Words between blanks; quotes hold blanks together. */
+/** Splits a line at whitespace. Quoted text stays together. */
 const wordsOf = (line: string): string[] =>
   [...line.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map(
     ([, ...found]) => found.find((text) => text !== undefined) ?? "",

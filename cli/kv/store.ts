@@ -15,10 +15,10 @@ import { type Member, refusalIn } from "./client.ts";
 const labels = "app.kubernetes.io/part-of=orrery,app.kubernetes.io/name=kv";
 
 const pollMs = 500;
-/** A change that has stood still for so long waits for somebody to act. */
+/** A membership change that makes no progress for this long is assumed to need manual intervention. */
 const stuckMs = 120_000;
 
-/** A key-value store on a cluster: where its members are, and what can be done to them. */
+/** A key-value store deployed on a cluster. It locates the members and can kill, pause and reconfigure them. */
 export class DeployedStore {
   readonly namespace: string;
   readonly #config: KubeConfig;
@@ -29,7 +29,11 @@ export class DeployedStore {
     this.namespace = namespace;
   }
 
-  /** @throws InputError when the experiment has no key-value store on this cluster */
+  /**
+   * Finds the store of an experiment.
+   *
+   * @throws InputError if the experiment has no key-value store on this cluster
+   */
   static async find(config: KubeConfig, experiment: string): Promise<DeployedStore> {
     const api = config.makeApiClient(AppsV1Api);
     const { items } = await answered(config, () => api.listStatefulSetForAllNamespaces({ labelSelector: labels }));
@@ -46,7 +50,7 @@ export class DeployedStore {
     );
   }
 
-  /** The members whose pods run, each at a port of this machine that leads to it. */
+  /** Returns the members whose pods are running, each with a forwarded local port. */
   async members(): Promise<Member[]> {
     const { items } = await answered(this.#config, () =>
       coreApi(this.#config).listNamespacedPod({ namespace: this.namespace, labelSelector: labels }),
@@ -57,7 +61,7 @@ export class DeployedStore {
     return await Promise.all(pods.map(async (pod) => ({ pod, url: (await this.#forward(pod)).url })));
   }
 
-  /** Has a member crash, as the fault `kill` does: Kubernetes starts it again. */
+  /** Crashes a member, like the `kill` fault. Kubernetes then restarts the member. */
   async kill(pod: string): Promise<void> {
     let removal: Promise<unknown> | undefined;
     await this.#run(pod, crash, () => {
@@ -72,15 +76,15 @@ export class DeployedStore {
     await removal;
   }
 
-  /** Stops a member's processes: it hangs, with its connections open. */
+  /** Suspends a member's processes. The member hangs, but its connections stay open. */
   readonly pause = (pod: string): Promise<void> => this.#run(pod, pause);
   readonly resume = (pod: string): Promise<void> => this.#run(pod, resume);
 
   /**
-   * Asks for so many members, and waits until they are the group.
+   * Requests a new member count and waits until the membership change is complete.
    *
-   * @param tell Is told what the change waits for.
-   * @throws RunFailure when it is refused, or does not get on
+   * @param onProgress Called with a description of what the change is waiting for
+   * @throws RunFailure if the change is rejected or stops making progress
    */
   async reconfigure(replicas: number, tell: (text: string) => void, signal: AbortSignal): Promise<MembersState> {
     let state = await this.#askMembers({ replicas });
@@ -107,7 +111,11 @@ export class DeployedStore {
     await Promise.all([...this.#forwardings.values()].map(async (forwarding) => await (await forwarding).close()));
   }
 
-  /** @param change Absent to ask for their state only. */
+  /**
+   * Calls the conductor's `/members` endpoint.
+   *
+   * @param change The requested change. If omitted, the call only reads the membership state.
+   */
   async #askMembers(change?: z.input<typeof membersRequestSchema>): Promise<MembersState> {
     const asks = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(change) };
     const request = { path: "/members", ...(change === undefined ? {} : asks) };
@@ -120,7 +128,8 @@ export class DeployedStore {
     const known = this.#forwardings.get(pod);
     if (known !== undefined) return known;
     const place = { namespace: this.namespace, pod, port: httpPort };
-    const made = forwardPort(this.#config, place, 0, () => {}); // the request that used it fails, and says so
+    // A broken connection is reported by the request that was using it.
+    const made = forwardPort(this.#config, place, 0, () => {});
     this.#forwardings.set(pod, made);
     return made;
   }
@@ -130,7 +139,7 @@ export class DeployedStore {
   }
 }
 
-/** One line about a change that is under way. */
+/** Formats the progress of a membership change as one line. */
 function progressOf({ members, wished, change, problem }: MembersState): string {
   const waits = problem ?? change?.waitsFor;
   return `${members.length} members, ${wished} desired${waits ? `; waits: ${waits}` : ""}`;

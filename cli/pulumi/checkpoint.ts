@@ -3,10 +3,10 @@ import { fileURLToPath } from "node:url";
 import { ifMissing } from "../../toolchain/files.ts";
 
 /**
- * Puts back the checkpoint of a stack that a killed command left empty: Pulumi keeps the one before beside it. Where there is
- * none, nothing was deployed yet.
+ * Restores a stack's checkpoint from Pulumi's `.bak` file if a killed command left the checkpoint empty. Without a
+ * backup, nothing was deployed yet, so the empty file is removed.
  *
- * @param backend URL of Pulumi's backend; only folders have such files
+ * @param backend The URL of the Pulumi backend. Only file backends have these files.
  */
 export async function restoreCheckpoint(stack: string, backend = ""): Promise<void> {
   if (!backend.startsWith("file://")) return;

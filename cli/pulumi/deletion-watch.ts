@@ -9,7 +9,10 @@ const patienceMs = 15_000;
 
 type Api = Pick<CoreV1Api, "listNamespacedPod" | "listNode">;
 
-/** Returns a function that names the pods whose deletion waits for a node, with the remedy. */
+/**
+ * Returns a function that finds the nodes that are blocking pod deletion. It maps each node to a message with the pods
+ * and a suggested fix.
+ */
 export function stuckPods(api: Api, namespaces: readonly string[], now = () => performance.now()) {
   const seenAtMs = new Map<string, number>();
   const isOverdue = ({ metadata: { uid = "", deletionGracePeriodSeconds = 0 } = {} }: V1Pod): boolean => {
@@ -41,9 +44,10 @@ export function stuckPods(api: Api, namespaces: readonly string[], now = () => p
 }
 
 /**
- * Warns once of each node that keeps a stack's pods from being deleted. Pulumi would wait for ten minutes without any output.
+ * Warns once about each node that blocks the deletion of a stack's pods. Otherwise Pulumi would wait for ten minutes
+ * without any output.
  *
- * @returns the warnings that still applied when it was stopped
+ * @returns the warnings that still applied when `stop` was aborted
  */
 export async function watchDeletion(
   look: ReturnType<typeof stuckPods>,

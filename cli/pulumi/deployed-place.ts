@@ -5,10 +5,10 @@ import { namespaceIn, type Resource, resourcesIn } from "./stack-recovery.ts";
 const accessSchema = z.object({ kubeconfig: z.string(), context: z.string() });
 
 /**
- * The cluster in which a stack's namespace was made.
+ * Returns a stack's namespace and the connection settings of the cluster in which it was created.
  *
- * @param deployment the `deployment` of `pulumi stack export`
- * @returns undefined when it has none
+ * @param deployment The `deployment` field of `pulumi stack export`
+ * @returns undefined if the stack has no namespace
  */
 export function placeIn(stack: string, deployment: unknown): DeployedPlace | undefined {
   const namespace = namespaceIn(deployment);
@@ -17,16 +17,17 @@ export function placeIn(stack: string, deployment: unknown): DeployedPlace | und
   return namespace && access && { stack, namespace, access };
 }
 
-/** The way to the cluster that a stack's provider has, also where its namespace is not there yet, or no longer. */
+/** Returns the kubeconfig and context of a stack's Kubernetes provider, even if the stack has no namespace. */
 export function accessIn(deployment: unknown): Access | undefined {
   const provider = resourcesIn(deployment).find(({ type }) => type === "pulumi:providers:kubernetes");
   return accessSchema.safeParse(provider?.inputs).data;
 }
 
 /**
- * The state with another way to the same cluster, such as a tunnel's address. Pulumi would take that for another cluster.
+ * Returns the state with new connection settings for the same cluster, such as a tunnel's address. Otherwise Pulumi
+ * would treat the new settings as a different cluster.
  *
- * @returns undefined when the state has this one already, or nothing is deployed
+ * @returns undefined if the state already has these settings or nothing is deployed
  */
 export function withAccess(deployment: unknown, { kubeconfig, context }: Access): object | undefined {
   const place = placeIn("", deployment);

@@ -10,12 +10,15 @@ import type { CommonOptions, Session } from "../terminal/session.ts";
 import { ExperimentStack } from "./stack.ts";
 import { storedSettings } from "./stack-file.ts";
 
-/** `<experiment>-<target>`, and `<experiment>-context-<context>` for clusters that only a kubeconfig names. */
+/** Returns the stack name: `<experiment>-<target>`, or `<experiment>-context-<context>` for a kubeconfig context. */
 export function stackName(experiment: string, options: CommonOptions): string {
   return `${experiment}${stackSuffix({ target: targetName(options), context: options.context })}`;
 }
 
-/** Options of a command, with the images and target options that the experiment's stack has where none are given. */
+/**
+ * Returns the command's options, with the images and target options defaulting to those stored in the experiment's
+ * stack.
+ */
 export async function withStoredOptions<Options extends CommonOptions>(
   experiment: string,
   options: Options,
@@ -24,13 +27,17 @@ export async function withStoredOptions<Options extends CommonOptions>(
   return { image, targetOption, ...options };
 }
 
-/** True for an argument that is an experiment file, not a name. Names of stacks may have dots, as contexts do. */
+/**
+ * Returns true if an argument is an experiment file rather than a name. A dot is not sufficient, because stack names
+ * can include context names with dots.
+ */
 const isFile = (argument: string): boolean =>
   argument === standardInput || argument.includes("/") || (argument.includes(".") && existsSync(argument));
 
 /**
- * Returns the name that an argument stands for. With `--set` the whole experiment is validated as for `run`, so that a
- * misspelled `--set name=…` does not select the stack with the file's own name.
+ * Resolves a file argument to its experiment's name, and returns a name argument unchanged. With `--set`, the entire
+ * experiment is validated as for `run`, so that a misspelled `--set name=…` does not select the stack with the name
+ * from the file.
  */
 async function nameIn(argument: string, { set }: CommonOptions): Promise<string> {
   if (isFile(argument)) {
@@ -41,9 +48,9 @@ async function nameIn(argument: string, { set }: CommonOptions): Promise<string>
 }
 
 /**
- * The experiment that an argument means: a file, the experiment's own name, or that of its stack.
+ * Resolves an argument that is an experiment file, an experiment name or a stack name.
  *
- * @returns its name, and the options that lead to its cluster
+ * @returns the experiment's name and the options that select its cluster
  */
 export async function findExperiment<Options extends CommonOptions>(
   argument: string,
@@ -59,15 +66,15 @@ export async function findExperiment<Options extends CommonOptions>(
   return { name: experiment, options: await withStoredOptions(experiment, own) };
 }
 
-/** Suffix of a stack's name after the experiment's. */
+/** Returns the part of a stack name that follows the experiment name. */
 function stackSuffix({ target, context }: { readonly target: string; readonly context: string | undefined }): string {
   return target === "context" ? `-context-${context?.replaceAll(/[^\w.-]+/g, "-")}` : `-${target}`;
 }
 
 /**
- * The experiment and the cluster of a stack, by the stack's own configuration.
+ * Returns a stack's experiment name and cluster connection, based on the stack's configuration.
  *
- * @throws EnvironmentError when the cluster does not run
+ * @throws EnvironmentError if the cluster is not running
  */
 export async function placeOf(
   stack: ExperimentStack,
@@ -80,7 +87,7 @@ export async function placeOf(
   };
 }
 
-/** The one stack there is, for commands that need not be told which. */
+/** Returns the only existing stack, for commands whose experiment argument is optional. */
 export async function onlyStack(session: Session): Promise<ExperimentStack> {
   const pulumi = await preparePulumi(session);
   const [name, ...others] = await ExperimentStack.names(pulumi);
@@ -91,7 +98,7 @@ export async function onlyStack(session: Session): Promise<ExperimentStack> {
   throw refusal("", rule, "Specify one by stack name or experiment file.");
 }
 
-/** The stack that an argument means: an experiment file, the experiment's name, or the stack's own. */
+/** Opens the stack for an argument that is an experiment file, an experiment name or a stack name. */
 export async function findStack(argument: string, options: CommonOptions, session: Session): Promise<ExperimentStack> {
   const idle = { "--image": options.image, "--target-option": options.targetOption };
   for (const [flag, given] of Object.entries(idle)) {

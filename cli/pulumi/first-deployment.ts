@@ -22,8 +22,8 @@ export function hasUnreadyMembers(deployment: unknown): boolean {
 }
 
 /**
- * Returns true if the history shows that a failed update created the stack's resources, and that none has succeeded since. An imported
- * state has no such history, so its data never counts as left over.
+ * Returns true if the history shows that a failed update created the stack's resources and that no update has succeeded
+ * since. An imported state has no such history, so its data never counts as left over from a failed deployment.
  */
 export function hasNeverSucceeded(history: History): boolean {
   for (const { kind, result, resourceChanges } of history) {

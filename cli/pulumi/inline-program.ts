@@ -6,17 +6,17 @@ import { EnvironmentError, InputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { deployExperiment } from "../../stacks/program.ts";
 
-/** The part of Pulumi's automation that runs a function as a program; its declaration leaves it out. */
+/** The Automation API class that runs a function as a Pulumi program. It is missing from the type declarations. */
 const { LanguageServer } = automation as unknown as {
   readonly LanguageServer: new (program: PulumiFn) => UntypedServiceImplementation;
 };
 
 /**
- * Has pulumi run the program in this process, with an experiment that is read already. A process of its own would load and
- * read everything anew.
+ * Serves the Pulumi program from this process, using the experiment that is already loaded. A separate process would
+ * have to load all modules and files again.
  *
- * @param start Runs pulumi with options that lead it to the program
- * @throws InputError or EnvironmentError as the program throws it; pulumi says less of it
+ * @param start Runs pulumi with the given arguments, which connect it to the program
+ * @throws the program's original InputError or EnvironmentError, which has more detail than pulumi's message
  */
 export async function withProgram<Result>(
   loaded: LoadedExperiment,

@@ -4,15 +4,15 @@ import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { ifMissing } from "../../toolchain/files.ts";
 
-/** A backend's record of a namespace: one of its stacks has it now, or had it until that time. */
+/** The Pulumi backend's record of a namespace: a stack either tracks it now, or last tracked it at `lastKnown`. */
 export type StackRecord = "deployed" | { readonly lastKnown: Date };
 
 /**
- * Looks for namespaces in the files of a backend that is a folder: there Pulumi keeps earlier states of each stack, also of one
- * that is removed. Other backends tell nothing of what their stacks have forgotten.
+ * Searches the files of a file backend for namespaces. Pulumi keeps earlier states there, even for removed stacks. For
+ * other backends the result is empty, because their earlier states cannot be searched.
  *
- * @param uids The namespaces
- * @returns nothing of a namespace that no stack of the backend has ever had
+ * @param uids The UIDs of the namespaces
+ * @returns the records by UID, omitting namespaces that no stack has ever tracked
  */
 export async function stackRecords(
   backend: string,
@@ -24,7 +24,7 @@ export async function stackRecords(
   for await (const name of glob("{stacks,history,backups}/**/*.json{,.gz}{,.bak}", { cwd: folder })) {
     const file = join(folder, name);
     const content = await ifMissing(readFile(file), undefined);
-    if (content === undefined) continue; // its stack has just been removed
+    if (content === undefined) continue; // The file's stack has just been removed.
     const text = (name.includes(".json.gz") && content.length > 0 ? gunzipSync(content) : content).toString();
     const known = uids.filter((uid) => text.includes(uid));
     if (known.length === 0) continue;
@@ -34,7 +34,10 @@ export async function stackRecords(
   return records;
 }
 
-/** True for the state of a stack. A killed command can leave it empty: then that is the one beside it. */
+/**
+ * Returns true if a file holds the current state of a stack. If a killed command left the state file empty, its `.bak`
+ * file is the current state.
+ */
 async function isState(name: string, file: string): Promise<boolean> {
   if (!name.startsWith("stacks/")) return false;
   if (!name.endsWith(".bak")) return true;

@@ -7,7 +7,7 @@ import { stuckPods, watchDeletion } from "./deletion-watch.ts";
 import { accessIn } from "./deployed-place.ts";
 import { namespacesToDelete } from "./stack-recovery.ts";
 
-/** The namespace that a cluster has by a name now, and whether it is being deleted. */
+/** Looks up a namespace by name, and returns its UID and whether it is being deleted. */
 export async function namespaceOn(
   cluster: TargetConnection,
   name: string,
@@ -19,7 +19,7 @@ export async function namespaceOn(
   return metadata && { uid: metadata.uid, isLeaving: metadata.deletionTimestamp !== undefined };
 }
 
-/** Tells if a run has given members in a namespace another version than they were deployed with. */
+/** Returns true if a run has changed any members in the namespace to a version other than the deployed one. */
 export async function hasUpgradedMembers(cluster: TargetConnection, namespace: string): Promise<boolean> {
   const config = kubeConfigOf(cluster);
   const labelSelector = Object.entries(upgradedLabels)
@@ -31,10 +31,11 @@ export async function hasUpgradedMembers(cluster: TargetConnection, namespace: s
 }
 
 /**
- * Begins to delete a stack's namespaces while pulumi still deletes what is in them, and deletes pods and volumes at once:
- * Kubernetes waits 5 s before it looks into a namespace that is to go, and 8 s more where it finds a volume in use then.
+ * Starts deleting a stack's namespaces, pods and volume claims while pulumi is still deleting the other objects.
+ * Kubernetes waits 5 s before it processes a terminating namespace, and 8 s more if a volume is still in use at that
+ * point.
  *
- * It only saves time. What is refused here, pulumi tries again and tells.
+ * This only saves time, so errors are ignored: pulumi repeats the deletions and reports any failure.
  */
 export async function beginDeletion(deployment: unknown): Promise<void> {
   const access = accessIn(deployment);
@@ -52,9 +53,9 @@ export async function beginDeletion(deployment: unknown): Promise<void> {
 }
 
 /**
- * Runs the deletion of a stack, and names the pods and the node that it is waiting for.
+ * Runs `destroy` and reports the pods and nodes that block the deletion.
  *
- * @throws RunFailure with these pods, if the deletion fails while they remain
+ * @throws RunFailure that names these pods, if the deletion fails while they remain
  */
 export async function explainDeletion(
   deployment: unknown,

@@ -5,10 +5,13 @@ import { stringify } from "yaml";
 import { requireWritable } from "../../toolchain/file-errors.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
 
-/** The user's project, which has the stack files: this checkout or, for the installed package, see {@link packageFolder}. */
+/**
+ * The project folder that holds the stack files: this checkout or, if Orrery is installed as a package, the
+ * {@link packageFolder} of the working directory.
+ */
 export const projectFolder = isInstalled ? packageFolder(process.cwd()) : sourceRoot;
 
-/** The nearest folder with a package.json at or above one, or that folder itself. */
+/** Returns the nearest folder at or above `start` that has a package.json, or `start` if there is none. */
 export function packageFolder(start: string): string {
   for (let folder = start; folder !== dirname(folder); folder = dirname(folder)) {
     if (existsSync(join(folder, "package.json"))) return folder;
@@ -17,8 +20,8 @@ export function packageFolder(start: string): string {
 }
 
 /**
- * The Pulumi project of an installed package: the user may have another one in the project folder. Its package.json makes
- * the program an ES module, whatever the user's is.
+ * The Pulumi project files for an installed package. They live in `stacks/`, because the project folder may hold the
+ * user's own Pulumi project. The package.json makes the program an ES module regardless of the user's settings.
  */
 const pulumiFiles = {
   "Pulumi.yaml": stringify({
@@ -32,14 +35,17 @@ const pulumiFiles = {
 };
 
 /**
- * For commands that take long before they write the settings of a stack.
+ * Checks that stack settings can be written, so that a slow command fails before it does its work.
  *
- * @throws EnvironmentError when the project has no room for them
+ * @throws EnvironmentError if the project is not writable
  */
 export const requireWritableProject = (): Promise<void> =>
   requireWritable(join(projectFolder, "stacks"), "Stack settings are stored there: work in a writable copy.");
 
-/** The folder with Pulumi.yaml. In a project that Orrery is installed in, it is made when it is not there. */
+/**
+ * Returns the folder that contains Pulumi.yaml. If Orrery is installed as a package, the folder and its files are
+ * created as needed.
+ */
 export async function pulumiFolder(): Promise<string> {
   if (!isInstalled) return projectFolder;
   const folder = join(projectFolder, "stacks");

@@ -11,13 +11,13 @@ import { pulumiFolder } from "./project.ts";
 export interface PulumiSettings {
   /** The variables that `orrery env` prints. */
   readonly env: Readonly<Record<string, string>>;
-  /** The Kubernetes plugin in a few words. */
+  /** A short description of the Kubernetes plugin. */
   readonly pluginText: string;
 }
 
-/** A pulumi command that ended in error. */
+/** Thrown when a pulumi command fails. */
 export class PulumiFailure extends Error {
-  /** All that it printed. Errors of a preview are on standard error, those of an update on standard output. */
+  /** The combined output. Pulumi prints preview errors to standard error and update errors to standard output. */
   readonly output: string;
 
   constructor(args: readonly string[], output: string) {
@@ -28,20 +28,20 @@ export class PulumiFailure extends Error {
 }
 
 interface PulumiOptions {
-  /** Interrupts it: it ends once it has written its state. */
+  /** Interrupts pulumi, which exits after it has saved its state. */
   readonly signal?: AbortSignal;
-  /** Text for its standard input. */
+  /** The text for pulumi's standard input. */
   readonly input?: string;
-  /** Is told what the engine does; for operations on a stack. */
+  /** Called with each engine event. Only stack operations emit events. */
   readonly onEvent?: (event: EngineEvent) => void;
 }
 
 /**
- * Runs the pulumi of PATH in the project. Pulumi's own library would load its language runtime with a TypeScript compiler
- * first, and ask for outputs and history after each operation.
+ * Runs the `pulumi` executable from PATH in the project. The Automation API is avoided, because it first loads a
+ * language runtime with a TypeScript compiler, and fetches outputs and history after each operation.
  *
- * @returns what it prints on standard output
- * @throws PulumiFailure when it ends in error
+ * @returns pulumi's standard output
+ * @throws PulumiFailure if the command fails
  */
 export async function runPulumi(
   { env }: Pick<PulumiSettings, "env">,
@@ -67,10 +67,11 @@ async function start(
   args: readonly string[],
   { signal, input = "" }: PulumiOptions,
 ): Promise<string> {
-  // A closed terminal would end pulumi at once, with its state locked; it is told to stop as on other interrupts instead.
+  // Ignore SIGHUP: closing the terminal would kill pulumi and leave its state locked. It receives SIGINT instead, as
+  // for other interrupts.
   const child = spawn("sh", ["-c", 'trap "" HUP; exec pulumi "$@"', "pulumi", ...args, "--non-interactive"], {
     cwd: await pulumiFolder(),
-    env: { ...process.env, ...env, PULUMI_DEBUG_COMMANDS: "true" }, // allows --event-log
+    env: { ...process.env, ...env, PULUMI_DEBUG_COMMANDS: "true" }, // Debug commands must be enabled for `--event-log`.
   });
   const interrupt = () => child.kill("SIGINT");
   signal?.addEventListener("abort", interrupt);
@@ -82,7 +83,7 @@ async function start(
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     printed.all += text;
   });
-  child.stdin.on("error", () => {}); // it may end without reading
+  child.stdin.on("error", () => {}); // Pulumi may exit without reading its input.
   child.stdin.end(input);
   const { code, killedBy } = await new Promise<{ code: number | null; killedBy: string | null }>((resolve, reject) =>
     child.on("error", reject).on("close", (code, killedBy) => resolve({ code, killedBy })),
@@ -97,12 +98,15 @@ async function start(
   return printed.stdout;
 }
 
-/** Tells of the events that are written to a file, one a line, until its writer has ended. */
+/**
+ * Tails the event log, which has one JSON event per line, and calls `onEvent` for each event until `ended` is aborted.
+ */
 async function readEvents(file: string, onEvent: (event: EngineEvent) => void, ended: AbortSignal): Promise<void> {
   const log = await open(file, "a+");
   let rest = Buffer.alloc(0);
   for (let isLast = false; !isLast; ) {
-    await delay(100, undefined, { signal: ended }).catch(() => undefined); // ended: the rest is there
+    // After an abort, the file is read one last time.
+    await delay(100, undefined, { signal: ended }).catch(() => undefined);
     isLast = ended.aborted;
     rest = Buffer.concat([rest, await log.readFile()]);
     const end = rest.lastIndexOf("\n") + 1;

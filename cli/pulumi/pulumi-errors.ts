@@ -3,7 +3,7 @@ import { fileError } from "../../toolchain/file-errors.ts";
 import { PulumiFailure } from "./pulumi-command.ts";
 import { foreignStackFile } from "./stack-file.ts";
 
-/** The error of a command on a stack, in our words where those of Pulumi mislead. */
+/** Converts the error of a stack command, replacing Pulumi's message if it is misleading. */
 export function explain(name: string, error: unknown): Error {
   const text = messageOf(error);
   if (text.includes("incorrect passphrase") || text.includes("decrypt")) {
@@ -12,7 +12,7 @@ export function explain(name: string, error: unknown): Error {
   return refusedFile(text) ?? (error instanceof Error ? error : new Error(text));
 }
 
-/** How Go says errors of the file system. */
+/** Maps Go's file system error messages to errno codes. */
 const codes: Readonly<Record<string, string>> = {
   "permission denied": "EACCES",
   "read-only file system": "EROFS",
@@ -28,10 +28,13 @@ function refusedFile(text: string): Error | undefined {
   return fileError(Object.assign(new Error(found), { code: codes[reason], syscall, path }));
 }
 
-/** Pulumi takes a plugin on PATH for a developer's; here it is always there. */
+/** Pulumi warns about a plugin on PATH, assuming a development build. Orrery always provides the plugin that way. */
 const pluginWarning = /^.*warning: using pulumi-resource-kubernetes from \$PATH.*\n/gm;
 
-/** The part of what pulumi printed that says what went wrong: its diagnostics, the errors below a preview's plan, or all of it. */
+/**
+ * Extracts the relevant part of pulumi's output after a failure: the diagnostics, the errors below a preview's plan, or
+ * else the entire output.
+ */
 export function failureText(error: unknown): string {
   const output = (error instanceof PulumiFailure ? error.output : "").replace(pluginWarning, "");
   const diagnostics = output.search(/^(Diagnostics:|error: )/m);

@@ -1,7 +1,7 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
 import type { Console } from "../terminal/console.ts";
 
-/** Shows by the engine's events which resources are being worked on. */
+/** Returns an engine event handler that shows which resources are in progress. */
 export function resourceTracker(console: Console): (event: EngineEvent) => void {
   const pending = new Map<string, string>();
   let done = 0;

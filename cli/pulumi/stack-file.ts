@@ -11,22 +11,25 @@ import { projectFolder } from "./project.ts";
 
 const stackFile = (name: string) => join("stacks", `Pulumi.${name}.yaml`);
 
-/** Values of a stack's configuration by keys without the `orrery:` prefix; those that are undefined are removed. */
+/** Stack configuration values, keyed without the `orrery:` prefix. An undefined value removes its key. */
 export type StackConfig = Readonly<Record<string, string | undefined>>;
 
-/** Path of a file relative to the project where it lies below it, so that stack configuration names no machine. */
+/**
+ * Returns a project-relative path for a file inside the project, so that the stack configuration has no
+ * machine-specific paths.
+ */
 function projectPath(file: string): string {
   const path = relative(projectFolder, resolve(file));
   return path.startsWith("..") ? resolve(file) : path;
 }
 
-/** Stack configuration that tells the Pulumi program which experiment to deploy. */
+/** Returns the stack configuration that selects the experiment for the Pulumi program to deploy. */
 export const fileConfig = ({ files, changes }: Pick<LoadedExperiment, "files" | "changes">) => ({
   experiment: files.length === 1 ? files.map(projectPath).join() : JSON.stringify(files.map(projectPath)),
   set: Object.keys(changes).length === 0 ? undefined : JSON.stringify(changes),
 });
 
-/** Text of the file with a stack's configuration; empty when there is none. */
+/** Reads a stack's configuration file, or returns an empty string if it does not exist. */
 const readStackFile = (name: string): Promise<string> =>
   ifMissing(readFile(join(projectFolder, stackFile(name)), "utf8"), "");
 
@@ -38,21 +41,21 @@ const settingsSchema = z.object({
   context: z.string().optional(),
   /** The experiment's files, relative to the project. */
   experiment: z.string().optional().transform(experimentFiles),
-  /** Other values than the files have, by path. */
+  /** The `--set` overrides, by field path. */
   set: pairsSchema,
   images: pairsSchema,
-  /** Options of the target. */
+  /** The options of the cluster target. */
   options: pairsSchema,
-  /** The run that is under way. */
+  /** The ID of the run in progress. */
   run: z.string().optional(),
-  /** Encrypted; absent for a stack that was deployed from another checkout. */
+  /** The encrypted root secret. Absent if the stack was deployed from another checkout. */
   rootSecret: z.unknown().optional(),
 });
 
 /**
- * The settings that a stack was deployed with; read without pulumi, which may not be there yet.
+ * Reads the settings that a stack was deployed with. It does not use pulumi, which may not be installed yet.
  *
- * @returns Settings without a target where no stack of this name is configured
+ * @returns settings without a `target` if no stack of this name is configured
  */
 export async function storedSettings(name: string): Promise<z.output<typeof settingsSchema>> {
   const written = yamlValue(await readStackFile(name), stackFile(name));
@@ -64,10 +67,10 @@ export async function storedSettings(name: string): Promise<z.output<typeof sett
   }
 }
 
-/** Changes a stack's configuration in its file, as `pulumi config set` does, which takes half a second for it. */
+/** Edits a stack's configuration file directly, because `pulumi config set` takes half a second. */
 export async function configureStack(name: string, config: StackConfig): Promise<void> {
   const text = await readStackFile(name);
-  yamlValue(text, stackFile(name)); // refuses a malformed file
+  yamlValue(text, stackFile(name)); // This throws if the file is malformed.
   const document = parseDocument(text, { uniqueKeys: false });
   for (const [key, value] of Object.entries(config)) {
     const path = ["config", `orrery:${key}`];
@@ -82,8 +85,8 @@ export async function configureStack(name: string, config: StackConfig): Promise
 }
 
 /**
- * A stack that is to be made must not find a file with another stack's encryption salt and secrets: one of another
- * ORRERY_HOME, or of one that is gone.
+ * Checks, before a stack is created, that its configuration file holds no encryption salt from another stack. Such a
+ * file belongs to a different or deleted ORRERY_HOME.
  */
 export async function requireOwnStackFile(name: string): Promise<void> {
   if (/^encryptionsalt:/m.test(await readStackFile(name))) {

@@ -1,4 +1,4 @@
-/** Locks of stacks: who holds them, and whether they may be removed. */
+/** Finds the holders of stack locks and decides whether a lock can be removed. */
 import { glob, readFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
@@ -17,9 +17,9 @@ const lockSchema = z.object({ pid: z.number(), hostname: z.string() });
 const refusalPattern = /created by \S*@(\S+) \(pid (\d+)\)/g;
 
 /**
- * Processes that have locked a stack, by the lock files of Pulumi's file backend.
+ * Returns the processes that have locked a stack, based on the lock files of Pulumi's file backend.
  *
- * @returns undefined for other backends: they say so only when they refuse to start
+ * @returns undefined for other backends, which reveal the holders only in the error of a rejected operation
  */
 export async function lockHolders(backend: string, stack: string): Promise<Holder[] | undefined> {
   if (!backend.startsWith("file://")) return undefined;
@@ -27,28 +27,28 @@ export async function lockHolders(backend: string, stack: string): Promise<Holde
   const locks = join(fileURLToPath(backend), ".pulumi", "locks");
   for await (const file of glob(`**/${stack}/*.json`, { cwd: locks })) {
     const text = await ifMissing(readFile(join(locks, file), "utf8"), undefined);
-    if (text === undefined) continue; // it has just been released
+    if (text === undefined) continue; // The lock has just been released.
     const { pid, hostname: host } = lockSchema.parse(JSON.parse(text));
     holders.push({ host, pid });
   }
   return holders;
 }
 
-/** Processes that have locked a stack, as Pulumi names them when it refuses to start beside them. */
+/** Parses the lock holders from the error that Pulumi prints when a stack is locked. */
 export function holdersNamedIn(refusal: string): Holder[] {
   return [...refusal.matchAll(refusalPattern)].map(([, host = "", pid]) => ({ host, pid: Number(pid) }));
 }
 
-/** Those that are still running. Processes of another machine count as running. */
+/** Describes the lock holders that are still running. Processes on other machines count as running. */
 export function runningHolders(holders: readonly Holder[]): string[] {
   const running = holders.filter(({ host, pid }) => host !== hostname() || isRunning(pid));
   return running.map(({ host, pid }) => `process ${pid} on ${host}`);
 }
 
 /**
- * Only the lock of a command that is gone may be removed.
+ * Checks that all lock holders have exited, so that the lock can be removed safely.
  *
- * @throws RunFailure when a command that is still running, or one on another machine, holds the stack
+ * @throws RunFailure if a holder is still running or is on another machine
  */
 export function requireStale(stack: string, holders: readonly Holder[]): void {
   const running = runningHolders(holders);
@@ -64,6 +64,7 @@ function isRunning(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "EPERM"; // somebody else's, but running
+    // EPERM means that the process exists but belongs to another user.
+    return (error as NodeJS.ErrnoException).code === "EPERM";
   }
 }

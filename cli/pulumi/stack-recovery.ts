@@ -19,19 +19,19 @@ const stateSchema = z.looseObject({
   resources: z.array(resourceSchema).default([]),
   pending_operations: z.array(z.looseObject({ resource: resourceSchema, type: z.string() })).default([]),
 });
-/** The resources in the `deployment` of `pulumi stack export`. */
+/** Returns the resources in the `deployment` field of `pulumi stack export`. */
 export const resourcesIn = (deployment: unknown): Resource[] => stateSchema.parse(deployment ?? {}).resources;
 
 const namedSchema = z.object({ metadata: z.object({ name: z.string(), namespace: z.string().optional() }) });
 
 /**
- * Assumes that interrupted operations have succeeded, so that a refresh corrects what is not true. An object that was
- * being created takes its place in the state; the one it replaces is deleted by the next update, unless it was deleted
- * before. Objects that were being changed or deleted are in the state already.
+ * Assumes that interrupted operations succeeded, so that a refresh can correct any wrong assumption. An object that was
+ * being created is added to the state. The object that it replaces is deleted by the next update, unless it is already
+ * gone. Objects that were being updated or deleted are already in the state.
  *
- * @param deployment the `deployment` of `pulumi stack export`
- * @returns a state in which a refresh can find out how every operation ended, and names of the resources whose operations were
- * interrupted; undefined when none was
+ * @param deployment The `deployment` field of `pulumi stack export`
+ * @returns a state that is ready for a refresh and the names of the affected resources, or undefined if no operation
+ * was interrupted
  */
 export function recoverState(deployment: unknown) {
   const state = stateSchema.parse(deployment ?? {});
@@ -46,18 +46,20 @@ export function recoverState(deployment: unknown) {
     if (id === undefined) remaining.push(operation);
     else resources = withCreated(resources, { ...resource, custom: true, id, outputs: resource.inputs });
   }
-  // The engine would create these without a look at what is there.
+  // With `pendingReplacement` set, the engine would create these resources without checking whether they exist.
   resources = resources.map(({ pendingReplacement: _, ...resource }) => resource);
   const names = [...state.pending_operations.map(({ resource }) => resource), ...halfReplaced].map(({ urn }) => urn);
   return {
     deployment: { ...state, resources, pending_operations: remaining },
     interrupted: [...new Set(names)].map((urn) => urn.split("::").at(-1) ?? urn),
-    // They were being created under names nobody here can know, and stay pending.
+    // The IDs of these resources cannot be derived from their inputs, so their creation stays pending.
     unknown: remaining.map(({ resource }) => resource.urn),
   };
 }
 
-/** Puts a new object where the one it replaces is, since others in the state may refer to it from there on. */
+/**
+ * Inserts a new resource at the position of the one it replaces, because later resources in the state may refer to it.
+ */
 function withCreated(resources: readonly Resource[], created: Resource): Resource[] {
   const at = resources.findIndex(({ urn, delete: isOld }) => urn === created.urn && isOld !== true);
   const old = resources[at];
@@ -66,7 +68,10 @@ function withCreated(resources: readonly Resource[], created: Resource): Resourc
   return resources.toSpliced(at, 1, created, ...(isGone ? [] : [{ ...old, delete: true }]));
 }
 
-/** `namespace/name`, or `name` of an object without a namespace: the ids of the Kubernetes plugin. */
+/**
+ * Returns the ID that the Kubernetes plugin uses for an object: `namespace/name`, or `name` if the object has no
+ * namespace.
+ */
 function objectId({ type, inputs }: Resource): string | undefined {
   const { data } = namedSchema.safeParse(inputs);
   if (data === undefined || !type.startsWith("kubernetes:")) return undefined;
@@ -80,11 +85,12 @@ const managedSchema = z.looseObject({
 });
 
 /**
- * Notes under which names objects were made. The Kubernetes plugin takes a new name for each object, which the state of
- * a killed command lacks; under another one it may not change what it has set itself.
+ * Records each object's actual field manager in the state. The Kubernetes plugin generates a manager name per object,
+ * and a killed command does not save it. Under a different name, the plugin cannot change the fields that it set
+ * earlier.
  *
- * @param deployment A state after a refresh
- * @returns undefined when the names are right
+ * @param deployment The state after a refresh
+ * @returns undefined if all manager names are already correct
  */
 export function withFieldManagers(deployment: unknown): Readonly<Record<string, unknown>> | undefined {
   const state = stateSchema.parse(deployment ?? {});
@@ -100,23 +106,26 @@ export function withFieldManagers(deployment: unknown): Readonly<Record<string, 
 
 const leavingSchema = z.object({ metadata: z.object({ deletionTimestamp: z.string() }) });
 
-/** URNs of objects that Kubernetes is deleting: the state still has them, and soon they are gone. */
+/** Returns the URNs of objects that are still in the state but that Kubernetes is deleting. */
 export const leavingObjects = (deployment: unknown): string[] =>
   resourcesIn(deployment).flatMap(({ outputs, urn }) => (leavingSchema.safeParse(outputs).success ? [urn] : []));
 
 const namespaceSchema = z.object({ metadata: z.object({ name: z.string(), uid: z.string() }) });
 
-/** Namespaces with the provider that made each: its URN and id, as the state refers to it. */
+/** Returns the namespaces among the resources, each with the reference (URN and ID) to the provider that created it. */
 const namespacesIn = (resources: readonly Resource[]) =>
   resources.flatMap(({ type, outputs, provider }) => {
     const { data } = namespaceSchema.safeParse(outputs);
     return type === "kubernetes:core/v1:Namespace" && data !== undefined ? [{ ...data.metadata, provider }] : [];
   });
 
-/** The stack's namespace, as the state has it; undefined when it has none. */
+/** Returns the stack's namespace as recorded in the state, or undefined if it has none. */
 export const namespaceIn = (deployment: unknown) => namespacesIn(resourcesIn(deployment))[0];
 
-/** The namespaces that `pulumi destroy` deletes; none where the user has protected a resource, since it refuses then. */
+/**
+ * Returns the namespaces that `pulumi destroy` would delete. The list is empty if any resource is protected, because
+ * the destroy then fails.
+ */
 export function namespacesToDelete(deployment: unknown) {
   const resources = resourcesIn(deployment);
   return resources.some(({ protect }) => protect === true)
@@ -124,7 +133,7 @@ export function namespacesToDelete(deployment: unknown) {
     : namespacesIn(resources.filter(({ retainOnDelete }) => retainOnDelete !== true));
 }
 
-/** True when a stack has made nothing, or nothing is left of it. */
+/** Returns true if a stack has no resources and no pending operations. */
 export function isEmptyState(deployment: unknown): boolean {
   const { resources, pending_operations: pending } = stateSchema.parse(deployment ?? {});
   return resources.length + pending.length === 0;
@@ -132,7 +141,7 @@ export function isEmptyState(deployment: unknown): boolean {
 
 const secretSchema = z.object({ plaintext: z.string() });
 
-/** The outputs of a stack's program. */
+/** Returns the outputs of a stack's program, with secrets unwrapped. */
 export function outputsIn(deployment: unknown): Readonly<Record<string, unknown>> {
   const { outputs = {} } = resourcesIn(deployment).find(({ type }) => type === "pulumi:pulumi:Stack") ?? {};
   const plain = (value: unknown) => {
