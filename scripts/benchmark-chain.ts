@@ -9,7 +9,10 @@ import { stubChain, stubSection } from "../test/support/chains/stub-chain.ts";
 import { systemClock } from "../workloads/core/clock.ts";
 import { blocks } from "../workloads/custom/blocks.ts";
 
-/** Prints the CPU time that this process needs to watch a chain and to judge one. A child process serves the members. */
+/**
+ * This script prints the CPU time needed to monitor a chain and to evaluate the observations. A child process serves
+ * the stub members.
+ */
 const cpuSeconds = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1e6;
 
 async function watch(seconds: number): Promise<void> {
@@ -57,7 +60,7 @@ async function judge(members: number, heights: number): Promise<void> {
     differentBodies: null,
     blockProblems: {},
   };
-  let before = 0; // reading starts when the last file is written
+  let before = 0; // Reading starts once the last file has been written.
   const write = (rows: (typeof log)[keyof typeof log]) => async (path: string) => {
     await rows.write(path);
     before = cpuSeconds();

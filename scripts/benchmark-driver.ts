@@ -14,35 +14,36 @@ import { OrreryHome } from "../toolchain/home.ts";
 import { unpackPackages } from "../toolchain/install/packages.ts";
 
 /**
- * Compares the driver with other programs that send load, one after the other against one stub on loopback: what CPU a request
- * takes, how many requests one process sends, and the p99 it tells of a server that stands still for 100 ms of each second.
+ * Compares the driver with other load generators, one at a time, against the same stub server on loopback. It measures
+ * the CPU time per request, the maximum request rate of one process, and the p99 reported for a server that stalls for
+ * 100 ms every second.
  */
 const versions = { autocannon: "9.0.0", k6: "v1.8.1" };
 const rate = 5_000;
 const connections = 50;
-/** Until a program has compiled its code and opened its connections; then it is measured. */
+/** The time that a load generator gets for JIT compilation and opening connections before it is measured. */
 const warmupMs = 3_000;
 const measureMs = 5_000;
 const seconds = (warmupMs + measureMs) / 1000 + 1;
 const trueP99Ms = 90;
 
-/** A fixed rate, or as much as so many connections carry. */
+/** The load mode: a fixed rate (`rate`), or the maximum throughput over a fixed number of connections (`most`). */
 type Pace = "rate" | "most";
 
 interface Sender {
   readonly name: string;
-  /** Absent where it has no fixed rate. */
+  /** The supported modes. `rate` is missing if the generator cannot send at a fixed rate. */
   readonly paces: readonly Pace[];
   start(url: string, pace: Pace): Promise<Sending>;
 }
 
 interface Sending {
   readonly pid: number;
-  /** Waits for its end; the p99 that it tells, ms. */
+  /** Waits for the process to exit and returns the p99 latency that it reports, in milliseconds. */
   p99Ms(): Promise<number>;
 }
 
-/** A table of all programs, or the reason why one is not in it. */
+/** Benchmarks all load generators and returns a table. A generator that fails is listed with its error. */
 export async function compareDrivers(): Promise<string> {
   const home = join(OrreryHome.fromEnvironment().cache, "benchmark");
   await mkdir(home, { recursive: true });
@@ -94,7 +95,7 @@ async function measure({ name, paces, start }: Sender, stub: ChildProcess, url: 
   return [name, steady?.cpu ?? "has no fixed rate", most.rate, most.cpu, stalled.p99].map(cell).join("");
 }
 
-/** CPU time of a process so far; the kernel counts in ticks of 10 ms. */
+/** Returns the CPU time that a process has used so far. The kernel counts in ticks of 10 ms. */
 async function cpuMsOf(pid: number): Promise<number> {
   const fields = (await readFile(`/proc/${pid}/stat`, "utf8")).split(") ")[1]?.split(" ") ?? [];
   return 10 * (Number(fields[11]) + Number(fields[12]));
@@ -132,7 +133,7 @@ async function ourDriver(): Promise<Sender> {
   return { name: "orrery driver", paces: ["rate", "most"], start };
 }
 
-/** Starts a program whose output tells the p99. */
+/** Starts a load generator. `p99In` extracts the p99 latency from its output. */
 function started(program: string, args: readonly string[], p99In: (output: string) => number, env = {}): Sending {
   const child = spawn(program, args, { stdio: ["ignore", "pipe", "ignore"], env: { ...process.env, ...env } });
   const output = child.stdout.setEncoding("utf8").toArray();

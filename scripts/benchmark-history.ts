@@ -2,7 +2,7 @@ import { initialValue, isLinearizable } from "../checkers/linearizability/search
 import { shortestProof } from "../checkers/linearizability/shortest.ts";
 import { type Register, simulateRegister } from "../test/support/results/register.ts";
 
-/** Prints what it costs to check histories, in CPU time of this process. */
+/** The scenarios for which this script prints the CPU time of the linearizability check. */
 const loads: readonly (readonly [name: string, keys: number, load: Omit<Register, "seed">])[] = [
   ["1,000 keys, two clients each", 1_000, { accesses: 1_500, clients: 2, values: "unique", deletes: 0 }],
   ["the same, with deletes", 1_000, { accesses: 1_500, clients: 2, values: "unique", deletes: 0.2 }],

@@ -8,8 +8,9 @@ import { resolveTools } from "../toolchain/toolchain.ts";
 import { connect } from "../workloads/quorum/connector.ts";
 
 /**
- * Compares the connector with what three QBFT nodes take, on loopback: the windows of workloads/quorum/reference.ts,
- * without a cluster, for work on the connector (`node --cpu-prof scripts/benchmark-quorum.ts`). Nothing is asserted.
+ * Compares the connector's throughput with the raw throughput of three QBFT nodes on loopback. It runs the measurement
+ * in workloads/quorum/reference.ts without a cluster, which is useful for profiling the connector (`node --cpu-prof
+ * scripts/benchmark-quorum.ts`). It asserts nothing.
  */
 const { values } = parseArgs({
   options: { transfers: { type: "string", default: "2000" }, pairs: { type: "string", default: "4" } },

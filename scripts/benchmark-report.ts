@@ -10,7 +10,10 @@ import { makeRunFolder } from "../test/support/results/results.ts";
 import { EventLog } from "../workloads/core/event-log.ts";
 import { Recorder } from "../workloads/core/operation-stats.ts";
 
-/** One hour at 5,000/s from four workers: 18 million operations, half of them writes. The leader is killed every minute. */
+/**
+ * The simulated run lasts one hour at 5,000/s from four workers: 18 million operations, half of them writes. The leader
+ * is killed every minute.
+ */
 const run = "20260115-120000";
 const workers = 4;
 const ratePerSecond = 5_000;
@@ -18,11 +21,11 @@ const keys = 1_000;
 const warmupMs = 5_000;
 const measureMs = 3_600_000;
 const kills = Array.from({ length: measureMs / 60_000 }, (_, minute) => minute * 60_000 + 30_000);
-/** Nothing is answered for so long after a kill; after the last, for long enough to be a halt. */
+/** Returns the length of the outage after a kill. The last outage is long enough to count as a halt. */
 const outageMs = (killAtMs: number): number => (killAtMs === kills.at(-1) ? 6_000 : 1_000);
 const query = "SELECT operation, count(*), quantile_cont(latency_us, 0.99) FROM events GROUP BY 1";
 
-/** Judges and queries the hour by the commands that users give; returns a table. */
+/** Times `orrery report` and `orrery sql` on the simulated one-hour run, and returns a table. */
 export async function judgeLongRun(): Promise<string> {
   const results = await mkdtemp(join(tmpdir(), "orrery-benchmark-"));
   const folder = join(results, "kv", run);
@@ -57,7 +60,7 @@ export async function judgeLongRun(): Promise<string> {
   }
 }
 
-/** Has a driver's own recorder write down the operations of one worker, as if a network had answered them. */
+/** Records the simulated operations of one worker with the driver's real recorder. */
 async function recordWorker(worker: number, file: string): Promise<WorkerResult["operations"]> {
   const startUs = startAtMs * 1_000;
   const log = new EventLog(worker, run);
@@ -70,7 +73,8 @@ async function recordWorker(worker: number, file: string): Promise<WorkerResult[
     const intendedUs = Math.round(startUs + index * gapUs);
     const sentUs = intendedUs + (index % 7) * 10;
     const completedUs = Math.max(sentUs, servedFromUs(sentUs)) + 1_500 + (index % 11) * 50;
-    const isSampled = index % 2_000 === 0; // to a key of its own, as the driver does to find lost writes
+    // Sampled writes use a dedicated key, as they do in the driver to detect lost writes.
+    const isSampled = index % 2_000 === 0;
     const key = `w${worker}-${isSampled ? `own-${index}` : Math.floor(random() * keys)}`;
     if (operation === "put") values.set(key, `${run}/${worker}/${index}`);
     const value = values.get(key) ?? null;
@@ -84,14 +88,14 @@ async function recordWorker(worker: number, file: string): Promise<WorkerResult[
   return recorder.finish(startUs + (warmupMs + measureMs) * 1_000);
 }
 
-/** The end of the outage that began last before an instant. */
+/** Returns the end of the last outage that started before `atUs`. */
 function servedFromUs(atUs: number): number {
   const measureFromMs = startAtMs + warmupMs;
   const killAtMs = kills[Math.floor((atUs / 1_000 - measureFromMs - 30_000) / 60_000)];
   return killAtMs === undefined ? 0 : (measureFromMs + killAtMs + outageMs(killAtMs)) * 1_000;
 }
 
-/** Runs a command, and has it tell what it took. */
+/** Runs an `orrery` command and returns a table row with its duration and resource usage. */
 function measured(name: string, args: readonly string[]): string {
   const tell = "process.on('exit', () => console.error('took', JSON.stringify(process.resourceUsage())))";
   const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(tell)}` };
@@ -100,7 +104,8 @@ function measured(name: string, args: readonly string[]): string {
   const { status, stdout, stderr } = spawnSync(process.execPath, [cli, ...args], { env, encoding: "utf8" });
   const seconds = (performance.now() - began) / 1_000;
   const took = /^took (.*)$/m.exec(stderr)?.[1];
-  const isJudged = name !== "report" || stdout.startsWith("PASS"); // an invalid run may be judged sooner
+  // An invalid run may be analyzed faster, which would distort the result.
+  const isJudged = name !== "report" || stdout.startsWith("PASS");
   if (status !== 0 || took === undefined || !isJudged) {
     throw new Error(`orrery ${name} ended with ${status}\n${stdout}${stderr}`);
   }

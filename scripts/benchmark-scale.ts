@@ -1,6 +1,7 @@
 /**
- * Measures how Orrery's own cost grows with the members: `node scripts/benchmark-scale.ts [sizes]`. The control plane, Pulumi, the
- * conductor, the driver and the analysis are real. Nodes are kwok's, and members and fault agents are simulated.
+ * Measures how Orrery's own overhead grows with the number of members: `node scripts/benchmark-scale.ts [sizes]`. The
+ * control plane, Pulumi, the conductor, the driver and the analysis are real. Nodes are simulated by kwok, and members
+ * and fault agents are simulated too.
  */
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -29,7 +30,7 @@ faults:
 objectives: [{metric: lost_writes, max: 0}]
 `;
 
-/** @returns the usage of each step, and the size of the report in bytes */
+/** Measures a network of one size. Returns the resource usage of each step and the size of the report in bytes. */
 async function measureSize(members: number, folder: string, results: string) {
   const name = `scale-${members}-${process.pid}`;
   const file = join(folder, "experiment.yaml");
@@ -49,7 +50,8 @@ async function measureSize(members: number, folder: string, results: string) {
     ...["driver", "fault-agent"].map((image) => `${image}=registry.example/${image}:1`),
   ];
   try {
-    await orrery("preview", ...target); // installs the tools on a fresh machine, which must not count as deployment time
+    // This first preview installs the tools on a fresh machine, which must not count as deployment time.
+    await orrery("preview", ...target);
     const up = await orrery("up", ...target);
     const preview = await orrery("preview", ...target);
     console.error(`${members} members: run`);

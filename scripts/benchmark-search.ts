@@ -11,7 +11,7 @@ import { faultChoices } from "../schema/study/fault-choices.ts";
 import { type Happened, SimulatedFaults, type Weakness } from "../test/support/results/simulated-faults.ts";
 
 const limitMs = 60 * 60_000;
-/** The share of triggers that cause damage. */
+/** The probability that triggering a simulated bug causes a violation. */
 const hitRate = 0.8;
 const seeds = Number(process.argv[2] ?? 10);
 const { experiment } = await loadExperiment("examples/kv.yaml");

@@ -1,11 +1,11 @@
 import { type AddressInfo, createServer, type Socket } from "node:net";
 
 /**
- * An HTTP server for programs that send load, as a process of its own: it answers every GET with one small text, and costs so little
- * that the sender is what is measured. In the first 100 ms of each second it answers nobody, if it is told to. Then 1 in 10 requests
- * waits up to 100 ms, and the p99 of evenly spaced requests is 90 ms.
+ * A stub HTTP server for benchmarking load generators, run as a separate process. It returns a short fixed response to
+ * every GET, so that the generator is the bottleneck. In stall mode, it holds all responses during the first 100 ms of
+ * each second. One in ten requests then waits up to 100 ms, and the p99 of evenly spaced requests is 90 ms.
  *
- * Each message from its parent sets whether it stands still, and is answered with the number of requests so far.
+ * Each message from the parent process turns stall mode on or off. The reply contains the number of requests so far.
  */
 const stallMs = 100;
 const answer = "HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\nvalue";
@@ -18,7 +18,7 @@ const isStill = (): boolean => stalls && Date.now() % 1000 < stallMs;
 
 function serve(socket: Socket): void {
   socket.setNoDelay(true);
-  socket.on("error", () => socket.destroy()); // the sender has ended
+  socket.on("error", () => socket.destroy()); // The load generator has exited.
   socket.on("data", (chunk) => {
     const count = chunk.toString("latin1").split("\r\n\r\n").length - 1;
     requests += count;

@@ -5,16 +5,16 @@ import { OrreryHome } from "../toolchain/home.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
 
 /**
- * Runs an experiment with and without its page open in a browser, in turns, and prints what `orrery compare` makes of it:
- * `node scripts/benchmark-watched.ts <runs a side> <experiment> [--set …]`.
- * The browser runs on this machine; the runs stay in `results/`.
+ * Runs an experiment alternately with and without the web UI open in a browser, and prints the result of `orrery
+ * compare`: `node scripts/benchmark-watched.ts <runs per side> <experiment> [--set …]`. The browser runs on this
+ * machine. The runs are kept in `results/`.
  */
 const [count = "", ...experiment] = process.argv.slice(2);
 if (!(Number(count) > 0) || experiment.length === 0) throw new Error("name the runs a side, then the experiment");
 const tools = await resolveTools(OrreryHome.fromEnvironment(), ["chromium"]);
 const browser = await chromium.launch({ executablePath: tools.path("chromium"), args: ["--no-sandbox"] });
 
-/** Makes one run, watched where there is a browser; returns its name. */
+/** Performs one run and returns its name. If a browser is given, it watches the run in the web UI. */
 async function run(watcher?: Browser): Promise<string> {
   const page = await watcher?.newPage();
   const address = Promise.withResolvers<string>();
@@ -26,7 +26,8 @@ async function run(watcher?: Browser): Promise<string> {
     page &&
       address.promise.then(async (url) => {
         await page.goto(url);
-        await page.locator("#time-part svg.wide").first().waitFor({ timeout: 600_000 }); // it really draws the run
+        // Wait until the page has actually rendered the run.
+        await page.locator("#time-part svg.wide").first().waitFor({ timeout: 600_000 });
       }),
   ]);
   await page?.close();
@@ -37,11 +38,12 @@ async function run(watcher?: Browser): Promise<string> {
 }
 
 try {
-  await run(); // deploys the network
+  await run(); // The first run deploys the network and is not compared.
   const unwatched: string[] = [];
   const watched: string[] = [];
   for (let turn = 0; turn < 2 * Number(count); turn += 1) {
-    const isWatched = turn % 4 === 1 || turn % 4 === 2; // ABBA, so that a drift of the machine favours neither
+    // The ABBA order keeps drift in the machine's speed from favoring either side.
+    const isWatched = turn % 4 === 1 || turn % 4 === 2;
     (isWatched ? watched : unwatched).push(await run(isWatched ? browser : undefined));
   }
   const sides = [unwatched.join(), watched.join()];

@@ -10,10 +10,12 @@ import { compareDrivers } from "./benchmark-driver.ts";
 import { judgeLongRun } from "./benchmark-report.ts";
 
 /**
- * Times the steps a user waits for, on the local cluster of this ORRERY_HOME, and prints them beside their targets.
- * Nothing is asserted: the figures depend on the machine and on what else it does. Tools and images must be there.
- * Three parts need no cluster: `npm run benchmark -- kv` compares kv members with etcd, `npm run benchmark -- driver` the driver
- * with other programs that send load, and `npm run benchmark -- report` judges a run of an hour.
+ * Times the steps that a user waits for, on the local cluster of this ORRERY_HOME, and prints each time next to its
+ * target. It asserts nothing, because the results depend on the machine and its load. Tools and images must already be
+ * installed.
+ *
+ * Three benchmarks need no cluster: `npm run benchmark -- kv` compares kv members with etcd, `npm run benchmark --
+ * driver` compares the driver with other load generators, and `npm run benchmark -- report` analyzes a one-hour run.
  */
 const project = fileURLToPath(new URL("..", import.meta.url));
 const cli = join(project, "cli", "orrery.js");
@@ -47,7 +49,7 @@ function timed(
   return { stdout, stderr };
 }
 
-/** CPU time that drivers took for an operation of the measure phase. */
+/** Describes the drivers' CPU time per operation during the measure phase. */
 async function driverCpu(): Promise<string> {
   let seconds = 0;
   let operations = 0;
@@ -63,7 +65,7 @@ async function driverCpu(): Promise<string> {
 const orrery = (step: string, target: string, ...args: string[]) =>
   timed(step, target, process.execPath, [cli, ...args]);
 
-/** Loads three kv members on loopback, and three of etcd, in turn; returns a table. */
+/** Benchmarks three kv members and then three etcd members on loopback, and returns a table. */
 async function loadKvMembers(): Promise<string> {
   const home = OrreryHome.fromEnvironment();
   const etcd = (await resolveTools(home, ["etcd"])).path("etcd");
@@ -76,7 +78,7 @@ async function loadKvMembers(): Promise<string> {
   return timed("kv members and etcd on loopback, loaded", "–", bench, programs).stdout;
 }
 
-/** Times the local cluster and a whole run on it. */
+/** Times the startup of the local cluster and a complete run on it. */
 async function timeSteps(): Promise<void> {
   orrery("local down", "–", "local", "down");
   orrery("local up, data there", "20 s", "local", "up");

@@ -4,7 +4,10 @@ import { isNode, type JsonSchema, writtenJsonSchema } from "../schema/json-schem
 import { metricForms } from "../schema/objectives/metrics.ts";
 import { systemNames, systems, withDescribed } from "../schema/systems/index.ts";
 
-/** The pages docs/fields/ by file: the fields that every experiment has, and what each system adds. */
+/**
+ * Generates the pages in docs/fields/, keyed by path: one for the fields common to all experiments, and one for each
+ * system's additional fields.
+ */
 export function fieldPages(): ReadonlyMap<string, string> {
   const rows = new Map(systemNames().map((name) => [name, rowsOf(writtenJsonSchema(experimentSchemas[name]))]));
   const isShared = (row: string): boolean => [...rows.values()].every((own) => own.includes(row));
@@ -56,16 +59,16 @@ const made = "<!-- generated from schema/ by npm run generate -->";
 const table = (rows: readonly string[]): string =>
   ["| field | value | default | meaning |", "| --- | --- | --- | --- |", ...rows].join("\n");
 
-/** A field of a section; sections with a `kind` have several alternatives. */
+/** A field of a section. Sections with a `kind` have several alternatives. */
 interface Field {
   readonly path: string;
   readonly cells: string;
-  /** The kind that has the field, where there are several. */
+  /** The kind that this field belongs to, if the section has several kinds. */
   readonly kind?: string;
   readonly kinds: number;
 }
 
-/** A row of the table for each field, in the order of the schema. */
+/** Returns one table row per field, in schema order. */
 function rowsOf(schema: JsonSchema): string[] {
   const same = Map.groupBy(fieldsOf(schema, "", new Map()), ({ path, cells }) => `\`${path}\` | ${cells}`);
   return [...same].map(([row, fields]) => {
@@ -75,7 +78,11 @@ function rowsOf(schema: JsonSchema): string[] {
   });
 }
 
-/** @param told The path at which each field was told first */
+/**
+ * Lists the fields of a schema recursively. A field that occurs again refers to its first occurrence.
+ *
+ * @param firstPaths The path at which each field first occurred
+ */
 function fieldsOf(schema: JsonSchema, path: string, told: Map<string, string>): Field[] {
   const alternatives = alternativesOf(schema);
   const kinds = new Set(alternatives.flatMap((one) => kindOf(one) ?? [])).size;
@@ -103,7 +110,7 @@ function fieldsOf(schema: JsonSchema, path: string, told: Map<string, string>): 
   });
 }
 
-/** The properties of an object, that which tells its kind first. */
+/** Returns the properties of an object schema, with the discriminator first. */
 const propertiesOf = ({ properties }: JsonSchema): [string, JsonSchema][] =>
   Object.entries(isNode(properties) ? properties : {})
     .flatMap(([name, field]): [string, JsonSchema][] => (isNode(field) ? [[name, field]] : []))
@@ -112,7 +119,7 @@ const propertiesOf = ({ properties }: JsonSchema): [string, JsonSchema][] =>
 const kindOf = (schema: JsonSchema): string | undefined =>
   propertiesOf(schema).flatMap(([, { const: value }]) => (typeof value === "string" ? [value] : []))[0];
 
-/** The values that a field takes, in words; alternatives that only older files have are left out. */
+/** Returns the alternatives of a union schema, flattened and without deprecated ones. */
 function alternativesOf(schema: JsonSchema): JsonSchema[] {
   const nested = schema.oneOf ?? schema.anyOf;
   return Array.isArray(nested) ? nested.filter(({ deprecated }) => !deprecated).flatMap(alternativesOf) : [schema];

@@ -4,7 +4,7 @@ import { experimentJsonSchema } from "../schema/json-schema.ts";
 import { fieldPages } from "./field-pages.ts";
 import { compileContract } from "./solidity.ts";
 
-/** Writes the files that are made from others; with `--check` it only says whether they are fresh. */
+/** This script writes the generated files. With `--check`, it only reports whether they are up to date. */
 const generated = new Map([
   ["schema/experiment.schema.json", `${JSON.stringify(experimentJsonSchema(), null, 2)}\n`],
   ...fieldPages(),

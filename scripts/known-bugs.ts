@@ -1,6 +1,7 @@
 /**
- * Repeats the table in docs/known-bugs.md: runs both sides of each example, and then a fault search on the faulty side. Exits with 1
- * unless every bug is reproduced. Studies that are in the results folder are reused; remove it to start again.
+ * Reproduces the table in docs/known-bugs.md. It runs the faulty and the fixed variant of each example, and then a
+ * fault search on the faulty variant. It exits with 1 unless every bug is reproduced. Studies in the results folder are
+ * reused, so remove that folder to start from scratch.
  *
  * Usage: npm run known-bugs -- [--runs 5] [--search 15m | --search none] [--results results/known-bugs] [example...]
  */
@@ -68,8 +69,9 @@ async function side(bug: KnownBug, kind: string, ...flags: string[]): Promise<Ou
 }
 
 /**
- * Every search has the same settings. It gets the network and the load of the example, but not its faults. It tries every kind of
- * fault that leaves synced data intact, because only then is a lost write the fault of the program.
+ * Runs a fault search with the example's network and workload, but without its faults. All searches use the same
+ * settings. They try only faults that leave synced data intact, because only then is a lost write a bug in the system
+ * under test.
  */
 async function search(bug: KnownBug): Promise<Row["search"]> {
   const choices = faultChoices((await loadExperiment(bug.file)).experiment, "all");

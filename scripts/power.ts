@@ -1,7 +1,10 @@
 import { compareRuns } from "../analysis/compare/compare.ts";
 import { simulatedMedians, simulatedRuns, trial } from "../test/support/results/variation.ts";
 
-/** Prints how often `orrery compare` finds a shift of 10 %, by variation and runs a side. */
+/**
+ * This script prints how often `orrery compare` detects a 10 % slowdown, by run-to-run variation and number of runs per
+ * side.
+ */
 const trials = 200;
 const variations = [0.02, 0.03, 0.05, 0.08, 0.1, 0.3];
 const runs = [5, 10, 20];

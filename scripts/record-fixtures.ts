@@ -3,12 +3,13 @@ import { homedir } from "node:os";
 import { exec } from "../toolchain/exec.ts";
 
 /**
- * Records what real tools answer, in place of fixtures written from documentation: gives the commands of the named answers
- * again, in this order.
+ * Replaces fixtures that were written from documentation with the output of the real tools. It reruns the commands of
+ * the named fixtures in the given order:
  *
  *     node scripts/record-fixtures.ts minikube profiles-none start profiles-running addons delete
  *
- * Answers of some failures (a full disk, credentials that have expired) cannot be provoked safely and stay as they are.
+ * Some failures, such as a full disk or expired credentials, cannot be triggered safely, so their fixtures remain
+ * unchanged.
  */
 const [tool = "", ...names] = process.argv.slice(2);
 const file = `test/fixtures/${tool}/answers.json`;
@@ -22,7 +23,7 @@ const versionArgs: Readonly<Record<string, readonly string[]>> = {
 };
 const source = `recorded: ${tool} ${(await exec(tool, versionArgs[tool] ?? [])).stdout.trim()}`;
 
-/** Without what is the recording user's own: folders, the account's number, who asked, and where its cluster is. */
+/** Redacts user-specific data: folders, the account number, the caller's identity and the cluster's address. */
 const own = (text: string) =>
   text
     .replaceAll("orrery-fixtures", "orrery")

@@ -7,11 +7,11 @@ import { run } from "../toolchain/exec.ts";
 import { recordDeployments, writeCompressed } from "./release/record-deployments.ts";
 
 /**
- * Records in test/releases/ what the users of a version have, by running that version once:
+ * Runs a version once and records its user-visible behavior in test/releases/:
  *
  *     node scripts/record-release.ts <commit>
  *
- * Tests hold the records against the code of every later version, so nothing in them is ever changed.
+ * Compatibility tests check every later version against these records, so they must never be modified.
  */
 const [commit] = process.argv.slice(2);
 if (commit === undefined) throw new Error("usage: node scripts/record-release.ts <commit>");
@@ -30,8 +30,8 @@ await rm(scratch, { recursive: true });
 process.stderr.write(`test/releases/${name} has the records of ${name}\n`);
 
 /**
- * Records what a version offers to its users and needs no cluster: its examples and their resources, valid changes of
- * them, its commands and the fields of its results.
+ * Records the parts of a version's interface that need no cluster: its examples and their resources, valid variations
+ * of the examples, its commands, and the fields of its results.
  */
 async function recordInterface(checkout: string, output: string): Promise<void> {
   const askCheckout = join(project, "scripts/release/ask-checkout.ts");
@@ -40,7 +40,7 @@ async function recordInterface(checkout: string, output: string): Promise<void> 
   const texts = await Promise.all(files.map((name) => readFile(join(checkout, "examples", name), "utf8")));
   const examples = files.filter((_, index) => !isStudy(texts[index] ?? ""));
   await mkdir(join(output, "examples"), { recursive: true });
-  for (const name of [...examples, "connectors", "setup"]) // which examples include
+  for (const name of [...examples, "connectors", "setup"]) // The examples include files from the two folders.
     await cp(join(checkout, "examples", name), join(output, "examples", name), { recursive: true });
   await cp(join(checkout, "docs/results.md"), join(output, "results.md"));
   await writeFile(join(output, "commands.json"), await ask("commands"));

@@ -4,12 +4,12 @@ import { scheduleOf } from "../../schema/workload/schedule.ts";
 import type { OperationContext, WriteEffect } from "../../workloads/core/connector.ts";
 import type { Random } from "../../workloads/core/random.ts";
 
-/** The key of a write, and whether it is one of the sample; see {@link WriteEffect.sampled}. */
+/** The key for a write, and whether the write belongs to the read-back sample. See {@link WriteEffect.sampled}. */
 export type ChosenKey = Pick<WriteEffect, "key" | "sampled" | "isNearFault">;
 
 /**
- * A random sample of a stream of unknown length, in a fixed number of places: each item has the same chance to be in it at the
- * end. Algorithm R of Vitter, "Random sampling with a reservoir" (1985).
+ * Reservoir sampling: keeps a fixed-size, uniformly random sample of a stream of unknown length. Implements Algorithm R
+ * from Vitter, "Random sampling with a reservoir" (1985).
  */
 export class Reservoir {
   readonly #size: number;
@@ -19,7 +19,7 @@ export class Reservoir {
     this.#size = size;
   }
 
-  /** Place of the next item, where it takes that of an earlier one; undefined when it is left out. */
+  /** Returns the slot for the next item, which may replace an earlier item, or undefined if the item is not sampled. */
   place(random: Random): number | undefined {
     const place = this.#seen < this.#size ? this.#seen : random.below(this.#seen + 1);
     this.#seen += 1;
@@ -27,30 +27,31 @@ export class Reservoir {
   }
 }
 
-/** Deletes wait for this much of the load, so that the write before them has been answered. */
+/** How long a delete is delayed after the write to the same key, so that the write has completed. */
 const settledAfterMs = 1_000;
 
 /**
- * Chooses the keys that one worker writes. A key that is written again hides whether the write before was lost. So half of the
- * writes go to keys of their own, which are read back after the load: a random sample of all writes, whatever number of keys the
- * experiment has. The other half writes the experiment's keys repeatedly, which exposes stale reads.
+ * Chooses the keys that one worker writes. Overwriting a key hides whether the previous write was lost. Half of the
+ * writes therefore go to dedicated keys, which are read back after the load and form a random sample of all writes,
+ * regardless of the experiment's key count. The other half write the experiment's keys repeatedly, which exposes stale
+ * reads.
  *
- * To see whether deletes are lost, half of the sampled keys are deleted later, where the load has deletes.
+ * If the workload has deletes, half of the sampled keys are deleted later to detect lost deletes.
  */
 export class SampledKeys {
   readonly #nameOf: (place: number) => string;
   readonly #kept: Reservoir;
-  /** Those that are deleted later; their names come after those of the others. */
+  /** The sampled keys that are deleted later. They are numbered after the keys that are kept. */
   readonly #deleted: Reservoir | undefined;
   readonly #firstDeleted: number;
-  /** Keys that are to be deleted, oldest first, with the sequence of their write. */
+  /** The keys that are waiting to be deleted, oldest first, with the sequence number of their write. */
   readonly #waiting = new Map<string, number>();
-  /** Operations of this worker until then. */
+  /** The delay before a delete, as a number of this worker's operations. */
   #settledAfter = 0;
 
   /**
-   * @param nameOf Names of this worker's sampled keys, by number; the experiment's keys must have others
-   * @param deletes The load has deletes
+   * @param nameOf Returns the name of this worker's nth sampled key. The names must differ from the experiment's keys.
+   * @param deletes Whether the workload has deletes
    */
   constructor(
     { workers, arrival, parameters }: Pick<RunSpec, "workers" | "arrival" | "parameters">,
@@ -69,7 +70,11 @@ export class SampledKeys {
     }
   }
 
-  /** @param key One of the experiment's keys, for writes that are not sampled */
+  /**
+   * Returns the key for a write.
+   *
+   * @param key The experiment key to use if the write is not sampled
+   */
   forWrite(key: string, { random, sequence }: Pick<OperationContext, "random" | "sequence">): ChosenKey {
     const usual = { key };
     const share = random.next();
@@ -84,7 +89,11 @@ export class SampledKeys {
     return { key: deletedLater, sampled: false };
   }
 
-  /** @param key As for writes */
+  /**
+   * Returns the key for a delete.
+   *
+   * @param key The experiment key to use if the delete is not sampled
+   */
   forDelete(key: string, { random, sequence }: Pick<OperationContext, "random" | "sequence">): ChosenKey {
     const [oldest] = this.#waiting;
     const isUsual = random.next() < 1 - sampledShare;

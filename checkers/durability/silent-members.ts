@@ -7,9 +7,9 @@ import { endOfFault } from "../../schema/run/spec.ts";
 import { memberRecoveryMs } from "../../schema/run/time-limits.ts";
 
 interface SilentMembers {
-  /** The members that answered for less than half of the keys that they were asked for. */
+  /** The members that returned fewer than half of the keys that were requested from them. */
   readonly silent: readonly number[];
-  /** The members that served the load and then returned no key, although the experiment gives no reason for that. */
+  /** The members that served the load but then returned no keys, with no fault in the experiment to explain it. */
   readonly unexplained: readonly number[];
 }
 
@@ -32,18 +32,18 @@ export function findSilentMembers(run: MeasuredRun, totals: NonNullable<Summary[
   return { silent, unexplained };
 }
 
-/** Returns the number of members after the last action that changed it. Members with higher ordinals were removed. */
+/** Returns the number of members after the last membership change. Members with higher ordinals were removed. */
 const finalSize = ({ conductor }: MeasuredRun): number =>
   conductor.faults
     .filter(({ kind }) => faultTraits[kind].changes === "membership")
     .sort((one, other) => one.plannedAtMs - other.plannedAtMs)
     .at(-1)?.replicas ?? Number.POSITIVE_INFINITY;
 
-/** True if the experiment describes a leader. Other members may then decline requests. */
+/** Returns true if the experiment defines a leader role. Other members may then reject requests. */
 const hasLeader = ({ experiment: { network } }: MeasuredRun): boolean =>
   "role" in network && network.role !== undefined;
 
-/** True if a fault that may have affected the member did not end well before the read-back. */
+/** Returns true if a fault that may have affected the member did not end well before the read-back. */
 function mayBeDown({ conductor, spec, measureFromMs }: MeasuredRun, ordinal: number): boolean {
   const readBackAtMs = measureFromMs + spec.phases.measureMs + spec.phases.cooldownMs;
   return conductor.faults.some((fault) => {

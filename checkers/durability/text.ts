@@ -4,17 +4,22 @@ import type { Summary } from "../../schema/results/summary.ts";
 
 type Found = NonNullable<Summary["durability"]>;
 
-/** A share as a percentage that is rounded up, so that it never promises too much: `2 %`, `0.3 %`. */
+/**
+ * Formats a fraction as a percentage, such as `2 %` or `0.3 %`. It rounds up so that sensitivity is never overstated.
+ */
 function formatAtMost(share: number): string {
   const percent = share * 100;
   return formatRatio((percent >= 1 ? Math.ceil(percent) : Math.ceil(percent * 10) / 10) / 100);
 }
 
-/** `of 637 acknowledged writes, 327 were read back` */
+/** Describes the sample size, as in `of 637 acknowledged writes, 327 were read back`. */
 const readBackText = ({ acknowledged, keys_checked: read }: Found): string =>
   `of ${plural(acknowledged, "acknowledged write")}, ${read === 0 ? "none" : formatCount(read)} ${read > 1 ? "were" : "was"} read back`;
 
-/** `of 141 acknowledged writes, 60 were read back; enough to detect a loss of 12 % or more` */
+/**
+ * Describes the smallest detectable loss, as in `of 141 acknowledged writes, 60 were read back; enough to detect a loss
+ * of 12 % or more`.
+ */
 export function shownLossText(found: Found): string {
   const { acknowledged, shown_loss: shown } = found;
   const what =
@@ -24,15 +29,15 @@ export function shownLossText(found: Found): string {
   return `${readBackText(found)}${shown === undefined || acknowledged === 0 ? "" : `; ${what}`}${sampleText(found)}`;
 }
 
-/** States what a sample of the members covers; empty if each key was read from all of them. */
+/** Returns a caveat if keys were read from only a sample of the members, and otherwise an empty string. */
 const sampleText = ({ members_per_key: perKey, members = [] }: Found): string =>
   perKey === undefined
     ? ""
     : `; each key was read from ${perKey} of ${formatCount(members.length)} members in rotation, so a write that is missing at only a few members can go undetected`;
 
 /**
- * `of 637 acknowledged writes, 327 were read back and none was lost; enough to detect a loss of 2 % or more`, or
- * `of 637 acknowledged writes, 327 were read back: 3 were lost, 12 are missing at member 1`
+ * Summarizes the read-back, as in `of 637 acknowledged writes, 327 were read back and none was lost; enough to detect a
+ * loss of 2 % or more` or `of 637 acknowledged writes, 327 were read back: 3 were lost, 12 are missing at member 1`.
  */
 export function writesText(found: Found): string {
   const isWhole = found.lost + (found.missing ?? 0) === 0;
@@ -42,7 +47,10 @@ export function writesText(found: Found): string {
     : shownLossText(found).replace("read back", "read back and none was lost");
 }
 
-/** `327 of 637 acknowledged writes were read back, enough to detect a loss of 2 % or more` */
+/**
+ * Describes the evidence for durability, as in `327 of 637 acknowledged writes were read back, enough to detect a loss
+ * of 2 % or more`.
+ */
 export function keptText({ acknowledged, keys_checked: read, shown_loss: shown }: Found): string {
   // Older results can count more keys than acknowledged writes.
   if (read > acknowledged) return `${plural(read, "key")} were read back`;
@@ -53,7 +61,10 @@ export function keptText({ acknowledged, keys_checked: read, shown_loss: shown }
     : `${sample}, enough to detect a loss of ${formatAtMost(shown)} or more`;
 }
 
-/** `327 keys were compared at 3 members`, or `327 keys were each compared at 20 of 200 members` */
+/**
+ * Describes the evidence for convergence, as in `327 keys were compared at 3 members` or `327 keys were each compared
+ * at 20 of 200 members`.
+ */
 export function comparedText({ keys_checked: read, members_per_key: perKey, members = [] }: Found): string {
   const keys = `${plural(read, "key")} ${read === 1 ? "was" : "were"}`;
   const all = plural(members.filter((member) => member.keys > 0).length, "member");
@@ -70,7 +81,7 @@ export function causeTexts({ acknowledged, lost, missing = 0, members = [] }: Fo
   };
 }
 
-/** `none was lost`, `3 were lost, 12 are missing at member 1` */
+/** Describes the lost and missing writes, as in `none was lost` or `3 were lost, 12 are missing at member 1`. */
 export function lossText({ lost, missing = 0, members = [] }: Found): string {
   const lacking = members.filter(({ lacks }) => lacks > 0).map(({ ordinal }) => ordinal);
   const parts = [
@@ -84,7 +95,7 @@ export function lossText({ lost, missing = 0, members = [] }: Found): string {
   return parts.join(", ");
 }
 
-/** `member 1`, `members 0, 2` */
+/** Formats member ordinals, as in `member 1` or `members 0, 2`. */
 export function membersText(ordinals: readonly number[]): string {
   const most = 5;
   const named = ordinals.slice(0, most).join(", ");
@@ -92,10 +103,10 @@ export function membersText(ordinals: readonly number[]): string {
   return `${ordinals.length === 1 ? "member" : "members"} ${named}${more}`;
 }
 
-/** The start of a value identifies its write. */
+/** Truncates a value for display. Its prefix is enough to identify the write. */
 const shortened = (value: string): string => (value.length > 32 ? `${value.slice(0, 31)}…` : value);
 
-/** A lost or missing write in the columns of {@link lostWriteHeads}. */
+/** Returns the table cells for a lost or missing write, in the order of {@link lostWriteHeads}. */
 export const lostWriteCells = ({
   key,
   expected,

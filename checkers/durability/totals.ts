@@ -4,7 +4,7 @@ import { lossToShow } from "../../schema/workload/key-sample.ts";
 
 type Found = NonNullable<Summary["durability"]>;
 
-/** Sums the read-back results of all workers; null if no worker read its writes back. */
+/** Sums the read-back results of all workers. Returns null if no worker read its writes back. */
 export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Summary["durability"] {
   const results = workers.flatMap((worker) => worker.result.durability ?? []);
   if (results.length === 0) {
@@ -46,10 +46,11 @@ function membersOf(all: readonly NonNullable<Found["members"]>[number][]): NonNu
 }
 
 /**
- * The smallest share of acknowledged writes whose loss would have shown, whichever they were; 1 where none would.
+ * Returns the smallest fraction of acknowledged writes whose loss would have been detected, regardless of which writes
+ * were lost. Returns 1 if no loss is certain to be detected.
  *
- * Of one kind, such as deletes, a random sample was read back: the share `s`. Then n lost writes of it are all outside the
- * sample with a probability of at most (1 - s)^n. The worst case is that the kind of which least was read back is lost first.
+ * For each kind of write, such as deletes, a random fraction `s` was read back. The probability that n lost writes of
+ * that kind all fall outside the sample is at most (1 - s)^n. In the worst case, the least sampled kind is lost first.
  */
 export function shownLoss(kinds: readonly { readonly acknowledged: number; readonly readBack: number }[]): number {
   const all = kinds.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
@@ -60,7 +61,7 @@ export function shownLoss(kinds: readonly { readonly acknowledged: number; reado
   let lost = 0;
   let needed = Math.log(lossToShow.unseenProbability);
   for (const { acknowledged, unseen } of written) {
-    const each = Math.log(unseen); // 0 where nothing was read back, minus infinity where everything was
+    const each = Math.log(unseen); // This is 0 if nothing was read back, and minus infinity if everything was.
     const count = each === 0 ? Number.POSITIVE_INFINITY : Math.max(1, Math.ceil(needed / each));
     if (count <= acknowledged) return (lost + count) / all;
     lost += acknowledged;

@@ -20,12 +20,12 @@ export const fixes = {
     "Start the fault later or raise the write rate, so that more is written before it; or add reads that must return the latest value.",
 } as const;
 
-/** With fewer keys that keep the value written before a fault, a loss may go undetected. */
+/** The minimum number of keys that must keep their pre-fault value. With fewer, a loss may go undetected. */
 const fewestRevealingKeys = 10;
 
 type Totals = NonNullable<ReturnType<typeof durabilityOf>>;
 
-/** What the read-back shows for one property. */
+/** The result of the read-back for one property. */
 interface Evidence {
   readonly held?: string;
   readonly notChecked?: string;
@@ -35,7 +35,7 @@ interface Evidence {
 
 type Assessment = Pick<BuiltInJudgement, "held" | "notChecked" | "notApplicable" | "unknown" | "warnings">;
 
-/** Decides what the read-back shows for each of the properties that apply. */
+/** Evaluates the read-back results for each applicable property. */
 export function assessReadBack(run: MeasuredRun, totals: Totals | null, properties: readonly string[]): Assessment {
   const gaps = [...run.workers.flatMap(workerGaps), ...(totals === null ? [] : unreadGaps(totals))];
   const evidenceFor = (property: string): Evidence => {
@@ -54,7 +54,7 @@ export function assessReadBack(run: MeasuredRun, totals: Totals | null, properti
   };
 }
 
-/** Checks that a worker read back, and that it knew of every acknowledged write in its event log. */
+/** Checks that a worker read its writes back, and that it tracked every acknowledged write in its event log. */
 function workerGaps({ index, result: { durability }, events }: WorkerData): Doubt[] {
   if (durability === null) return [{ text: `worker ${index} did not read its writes back.`, fix: fixes.hung }];
   const { accesses, outcomes, outcome } = events;
@@ -78,7 +78,10 @@ function unreadGaps({ keys_unread: unread, keys_checked: checked }: Totals): Dou
 const hasObjective = ({ objectives }: MeasuredRun, name: string): boolean =>
   objectives.some(({ metric }) => metric === name);
 
-/** An objective also requires a sample that is large enough. Without one, the evidence states the size of the sample. */
+/**
+ * Checks that the sample is large enough, which is required only if there is an objective. Without one, the evidence
+ * just states the sample size.
+ */
 function sampleDoubts(totals: Totals): Doubt[] {
   const { acknowledged, shown_loss: shown = 0 } = totals;
   const hidesLosses = Math.round(shown * acknowledged) > Math.ceil(acknowledged * lossToShow.share);

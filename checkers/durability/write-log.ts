@@ -5,22 +5,25 @@ import type { Completed } from "../../workloads/core/load.ts";
 import { type Random, shuffled } from "../../workloads/core/random.ts";
 import { Reservoir } from "./sampled-keys.ts";
 
-/** A write that was tried; µs on one clock. */
+/** An attempted write. All times are in microseconds on the same clock. */
 export interface Write {
   /** Null for a delete. */
   readonly value: string | null;
   readonly startUs: number;
-  /** When it was acknowledged; infinity when it never was. */
+  /** The time of the acknowledgment, or infinity if the write was never acknowledged. */
   readonly acknowledgedUs: number;
-  /** When it can no longer take effect: as it was acknowledged, or never (see `WriteEffect.lingering`). */
+  /**
+   * The time after which the write can no longer take effect: the time of its acknowledgment, or infinity (see
+   * `WriteEffect.lingering`).
+   */
   readonly settledUs: number;
 }
 
 const isAcknowledged = (write: Write): boolean => Number.isFinite(write.acknowledgedUs);
 
 /**
- * The writes that may be the last one of their key: all but those that had settled before some acknowledged write
- * began. Overlapping writes may take effect in any order.
+ * Returns the writes that may determine a key's final value. A write is excluded if it had settled before an
+ * acknowledged write started. Overlapping writes may take effect in any order.
  */
 export function possiblyFinal(writes: readonly Write[]): Write[] {
   const latestStartUs = writes.reduce(
@@ -30,28 +33,32 @@ export function possiblyFinal(writes: readonly Write[]): Write[] {
   return writes.filter((write) => write.settledUs >= latestStartUs);
 }
 
-/** Allowed final values of a key; undefined if no write was acknowledged, because any earlier value may remain. */
+/**
+ * Returns the allowed final values of a key. Returns undefined if no write was acknowledged, because any earlier value
+ * may then remain.
+ */
 export function possibleValues(writes: readonly Write[]): Set<string | null> | undefined {
   return writes.some(isAcknowledged) ? new Set(possiblyFinal(writes).map((write) => write.value)) : undefined;
 }
 
-/** Long values are kept as a digest, so that memory does not grow with their size. */
+/** Replaces a long value with its prefix and a digest, so that memory use does not depend on the value size. */
 export function fingerprint(value: string | null): string | null {
   if (value === null || value.length <= 128) {
     return value;
   }
   const text = `${value.slice(0, 32)}… sha256:${createHash("sha256").update(value).digest("hex")}`;
-  return Buffer.from(text).toString(); // a copy: the slice alone would keep the whole value in memory
+  return Buffer.from(text).toString(); // Copy the string, because a slice would keep the entire value in memory.
 }
 
-/** A key that is to be read back. */
+/** A key to read back, with its expected values. */
 export interface ExpectedKey {
   readonly key: string;
-  /** The values that it may have. */
+  /** The values that the key may have. */
   readonly possible: ReadonlySet<string | null>;
   /**
-   * Acknowledged writes and deletes that it would show the loss of, as part of a fair sample of all. None where the key was
-   * written again: then the earlier writes left no trace, and the last one came late in the run.
+   * The number of acknowledged writes and deletes whose loss this key would reveal, as part of an unbiased sample. Both
+   * are zero if the key was overwritten, because the earlier writes left no trace and the last one is biased toward the
+   * end of the run.
    */
   readonly shows: { readonly writes: number; readonly deletes: number };
 }
@@ -59,28 +66,28 @@ export interface ExpectedKey {
 type Traits = Pick<WriteEffect, "sampled" | "cumulative" | "isNearFault">;
 
 interface WrittenKey extends Traits {
-  /** Those that can still be the last. */
+  /** The writes that may still determine the final value. */
   readonly writes: readonly Write[];
   readonly tried: number;
   readonly acknowledged: number;
-  /** It was given a value for certain, so that a delete has something to remove. */
+  /** True if a value was definitely written, so that a delete has something to remove. */
   readonly hadValue: boolean;
 }
 
 const unwritten: WrittenKey = { writes: [], tried: 0, acknowledged: 0, hadValue: false };
 
-/** Writes of one worker by key, less those that can no longer be the last; about one a key stays. */
+/** The writes of one worker, by key. Superseded writes are discarded, so about one write per key is kept. */
 export class WriteLog {
   readonly #keys = new Map<string, WrittenKey>();
   readonly #acknowledged = { writes: 0, deletes: 0 };
 
-  /** Acknowledged writes, and how many of these were deletes. */
+  /** The number of acknowledged writes, and how many of them were deletes. */
   get acknowledged(): { readonly acknowledged: number; readonly acknowledgedDeletes: number } {
     const { writes, deletes } = this.#acknowledged;
     return { acknowledged: writes + deletes, acknowledgedDeletes: deletes };
   }
 
-  /** Takes the write of an operation that ended, if it was one. */
+  /** Records a completed operation if it was a write. */
   completed({ outcome, sentUs, completedUs }: Completed): void {
     if (outcome.write === undefined) return;
     const { key, value, lingering, ...how } = outcome.write;
@@ -104,7 +111,7 @@ export class WriteLog {
     });
   }
 
-  /** Keys with an acknowledged write, and the allowed final values of each. */
+  /** Yields each key that has an acknowledged write, with its allowed final values. */
   *expected(): Generator<ExpectedKey> {
     for (const [key, written] of this.#keys) {
       const possible = possibleValues(written.writes);
@@ -114,7 +121,10 @@ export class WriteLog {
     }
   }
 
-  /** Keys to be read back, in random order: first all that were last written near a fault, then those of the fair sample. */
+  /**
+   * Selects the keys to read back: first those last written near a fault, then the unbiased sample, then the rest. Each
+   * group is shuffled.
+   */
   chosen(random: Random): ExpectedKey[] {
     const fair = new Reservoir(mostKeys);
     const others = new Reservoir(mostKeys);
@@ -135,7 +145,8 @@ export class WriteLog {
 
 function shownBy(written: WrittenKey, possible: ReadonlySet<string | null>): ExpectedKey["shows"] {
   const { sampled, cumulative, tried, acknowledged, hadValue } = written;
-  if (possible.size > 1) return { writes: 0, deletes: 0 }; // one of them may be lost unseen
+  // With several possible values, a lost write could go undetected.
+  if (possible.size > 1) return { writes: 0, deletes: 0 };
   if (cumulative) return { writes: acknowledged, deletes: 0 };
   if (possible.has(null)) return { writes: 0, deletes: sampled && hadValue ? 1 : 0 };
   return { writes: (sampled ?? tried === 1) ? 1 : 0, deletes: 0 };

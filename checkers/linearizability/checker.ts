@@ -1,6 +1,9 @@
 import type { BuiltInChecker } from "../checker.ts";
 
-/** Searches, for every key, for an order of its operations that explains all reads. It needs only the log of operations. */
+/**
+ * For each key, searches for an order of its operations that is consistent with all reads. Only the event log is
+ * needed.
+ */
 export const linearizability: BuiltInChecker = {
   name: "linearizability",
   title: "Linearizability",

@@ -10,57 +10,63 @@ interface KeyedOperations {
   readonly reads: readonly string[];
 }
 
-/** An operation on a key, and its place in the event log. */
+/** An operation on a key, with its row number in the event log. */
 export interface LoggedAccess extends Access {
   readonly row: number;
 }
 
-/** All that is known of one key. */
+/** All recorded operations on one key. */
 interface History {
   readonly key: string;
   readonly accesses: readonly LoggedAccess[];
-  /** The value that an earlier run had left; null for none. */
+  /** The value left by an earlier run, or null if there was none. */
   readonly initial: number | null;
 }
 
-/** Accesses of one key that no order explains. */
+/** Operations on one key that have no valid linearization. */
 export interface Violation {
   readonly worker: Worker;
   readonly key: string;
-  /** Each is needed for the proof; by start. */
+  /** A minimal set of operations that proves the violation, sorted by start time. */
   readonly proof: readonly LoggedAccess[];
 }
 
-/** Result of checking the histories of a run's keys. */
+/** The result of checking the histories of all keys in a run. */
 export interface Histories {
-  /** Keys that were read; other keys cannot show a violation. */
+  /** The number of keys that were read. Other keys cannot reveal a violation. */
   readonly keys: number;
   readonly accesses: number;
-  /** Reads of keys that had a value at some time: the others would find nothing whatever the network does. */
+  /**
+   * The number of reads of keys that had a value at some point. Reads of other keys return nothing however the network
+   * behaves.
+   */
   readonly compared: number;
-  /** Keys whose history is not linearizable. */
+  /** The number of keys whose history is not linearizable. */
   readonly violated: number;
-  /** Keys that nothing is known of, and why. */
+  /** The number of keys that could not be checked. `reasons` explains why. */
   readonly unchecked: number;
   readonly reasons: readonly string[];
-  /** The shortest one found; undefined where all is well. */
+  /** The violation with the shortest proof, or undefined if there is none. */
   readonly violation: Violation | undefined;
 }
 
 /**
- * A search that takes longer than this is given up: a few seconds for one key, half a minute for a run. Ordinary histories
- * take two or three steps an operation.
+ * The search budgets, in steps. They correspond to a few seconds per key and half a minute per run. Typical histories
+ * need two or three steps per operation.
  */
 const stepsForKey = 50_000_000;
 const stepsForRun = 500_000_000;
-/** Violated keys of which the shortest proof is looked for, those with the fewest operations first. */
+/**
+ * The maximum number of violating keys for which a minimal proof is computed. Keys with the fewest operations are
+ * chosen.
+ */
 const mostProofs = 5;
 
 /**
- * Checks for every key that its history is linearizable. Keys are checked for each worker by itself: only then are all times
- * of a key by one clock, and systems that ask for this check give every worker keys of its own.
+ * Checks that the history of every key is linearizable. Each worker is checked separately, so that all timestamps for a
+ * key come from one clock. Systems that enable this check give each worker its own keys.
  *
- * @param operations Names of the operations that change state, and of those that must return the latest value.
+ * @param operations The names of the operations that change state, and of those that must return the latest value.
  */
 export function checkHistories(
   workers: readonly Worker[],
@@ -77,7 +83,7 @@ export function checkHistories(
     if (gap !== undefined) reasons.add(`worker ${worker.index}: ${gap}`);
     for (const history of historiesOf(worker)) {
       const { accesses, initial } = history;
-      if (accesses.every(({ kind }) => kind === "write")) continue; // any order explains it
+      if (accesses.every(({ kind }) => kind === "write")) continue; // A history without reads is always linearizable.
       total.keys += 1;
       total.accesses += accesses.length;
       total.compared += accesses.some(({ value }) => value !== null)
@@ -107,7 +113,10 @@ export function checkHistories(
 const proofOf = ({ accesses, initial }: History, steps: number): readonly LoggedAccess[] =>
   shortestProof(accesses, initial, { steps }) as readonly LoggedAccess[];
 
-/** Why a worker's keys cannot be checked: a write with an unknown key or value could explain any read. */
+/**
+ * Returns why none of a worker's keys can be checked, if so. A write with an unknown key or value could explain any
+ * read.
+ */
 function whyUnknown({ events }: Worker, writes: readonly string[]): string | undefined {
   const { accesses } = events;
   if (accesses === null) {
@@ -121,7 +130,10 @@ function whyUnknown({ events }: Worker, writes: readonly string[]): string | und
   return unknown === 0 ? undefined : `the key and value of ${unknown} of its writes are unknown`;
 }
 
-/** A read without its key and value may have been stale. The other reads can still be checked. */
+/**
+ * Returns why some of a worker's reads cannot be checked, if so. A read with an unknown key and value may have been
+ * stale. The other reads can still be checked.
+ */
 function whyReadsUnknown({ events }: Worker, reads: readonly string[]): string | undefined {
   let unknown = 0;
   for (let row = 0; row < events.rows; row += 1) {
@@ -131,7 +143,7 @@ function whyReadsUnknown({ events }: Worker, reads: readonly string[]): string |
   return unknown === 0 ? undefined : `the key and value of ${unknown} of its answered reads are unknown`;
 }
 
-/** The history of each key; one is made at a time, so that memory does not grow with their number. */
+/** Yields the history of each key, one at a time, so that memory use does not grow with the number of keys. */
 function* historiesOf({ events }: Worker): Generator<History> {
   const { accesses } = events;
   if (accesses === null) {
@@ -143,13 +155,13 @@ function* historiesOf({ events }: Worker): Generator<History> {
   for (const [index, key] of accesses.keys.entries()) {
     const all: LoggedAccess[] = [];
     for (; accesses.key[rows[from] ?? -1] === index; from += 1) all.push(accessOf(events, accesses, rows[from] ?? 0));
-    // A write that surely took no effect explains no read. What it wrote cannot have been there before, either.
+    // A write that definitely had no effect cannot explain a read. Its value cannot be the initial value either.
     const effective = none < 0 ? all : all.filter(({ row }) => accesses.effect[row] !== none);
     yield { key, accesses: effective, initial: initialValue(all) };
   }
 }
 
-/** Rows that have a key, sorted by key and then in event log order. */
+/** Returns the rows that have a key, sorted by key and then in event log order. */
 function rowsByKey({ key, keys }: AccessColumns): Int32Array {
   const places = new Int32Array(keys.length + 1);
   for (let row = 0; row < key.length; row += 1) {

@@ -51,7 +51,10 @@ export function judge(run: MeasuredRun): BuiltInJudgement {
 const checkedText = ({ accesses, keys }: Histories): string =>
   `${plural(accesses, "operation")} on ${plural(keys, "key")} ${accesses === 1 ? "was" : "were"} checked`;
 
-/** Decides what the histories show. The property holds only if every key was checked and some read could have been stale. */
+/**
+ * Evaluates the result of the check. The property holds only if every key was checked and at least one read could have
+ * been stale.
+ */
 function assessHistories(
   run: MeasuredRun,
   histories: Histories,
@@ -74,7 +77,10 @@ function assessHistories(
   return { notChecked: { [property]: noReadText } };
 }
 
-/** Explains why no run of this experiment, or of the version that recorded it, has complete histories. */
+/**
+ * Returns a reason if the histories can never be complete, because of the experiment or the version that recorded the
+ * run.
+ */
 function whyNeverCheckable({ experiment, spec, workers }: MeasuredRun): string | undefined {
   if (workers.every(({ events }) => events.accesses === null)) return "the event logs of this version have no keys";
   const { writes, judged } = systemOf(experiment.network);

@@ -7,12 +7,15 @@ type History = NonNullable<Summary["history"]>;
 export type Proof = NonNullable<History["proof"]>;
 type ProvenOperation = Proof["operations"][number];
 
-/** Share of keys whose history is linearizable; undefined where that depends on keys that were not checked. */
+/**
+ * Returns the fraction of keys whose history is linearizable, or undefined if the result depends on keys that were not
+ * checked.
+ */
 export function linearizableShare({ keys, violated, unchecked, reasons }: Histories): number | undefined {
   return keys === 0 || (violated === 0 && reasons.length > 0) ? undefined : (keys - violated - unchecked) / keys;
 }
 
-/** The reason why {@link linearizableShare} has no value. */
+/** Returns the reason why {@link linearizableShare} has no value. */
 export function whyUnchecked({ keys, unchecked, reasons }: Histories): string {
   if (reasons.length === 0) {
     return "no read was answered";
@@ -51,13 +54,16 @@ function proofOf({ worker, key, proof }: Violation, { measureFromMs }: MeasuredR
   };
 }
 
-/** A to Z, then A2 and so on. */
+/** Returns a short label for a value: A to Z, then A2 to Z2, and so on. */
 const letter = (index: number): string =>
   `${String.fromCharCode(65 + (index % 26))}${index < 26 ? "" : Math.floor(index / 26) + 1}`;
 
 const mostListed = 6;
 
-/** `key w0-7 is not linearizable: put A (0 ms to 3 ms), put B (5 ms to 9 ms), get found A (12 ms to 13 ms), ...` */
+/**
+ * Formats a proof, as in `key w0-7 is not linearizable: put A (0 ms to 3 ms), put B (5 ms to 9 ms), get found A (12 ms
+ * to 13 ms), ...`.
+ */
 export function proofText({ key, operations }: Proof): string {
   const fromMs = operations[0]?.from_ms ?? 0;
   const listed = operations.slice(0, mostListed).map((one) => {
@@ -71,7 +77,10 @@ export function proofText({ key, operations }: Proof): string {
   return `key ${key} is not linearizable: ${[...listed, ...more].join(", ")}; times are relative to ${momentText(fromMs)}`;
 }
 
-/** `put A`, `delete`, `get found A`, `get found nothing`, `get found A, left by an earlier run`. */
+/**
+ * Formats an operation, as in `put A`, `delete`, `get found A`, `get found nothing` or `get found A, left by an earlier
+ * run`.
+ */
 export const operationText = ({
   operation,
   value,

@@ -1,24 +1,36 @@
-/** One operation on a key as its client saw it. */
+/** One operation on a key, as observed by the client. */
 export interface Access {
   readonly kind: "read" | "write";
-  /** A number that stands for the value read or written; null where the key was absent, or deleted. */
+  /** A numeric ID of the value that was read or written, or null if the key was absent or deleted. */
   readonly value: number | null;
-  /** By one clock for all accesses of a key, µs. It took effect between the two, both included. */
+  /**
+   * The start time, in microseconds on a clock shared by all accesses to the key. The operation took effect between
+   * `startUs` and `endUs`, inclusive.
+   */
   readonly startUs: number;
-  /** Infinity for a write with an unknown outcome, which takes effect at any later time, or never. */
+  /**
+   * The end time. It is infinity for a write with an unknown outcome, which may take effect at any later time or never.
+   */
   readonly endUs: number;
-  /** It was sent more than once, and may take effect again at any later time. */
+  /** True if the write was sent more than once, and may therefore take effect again at any later time. */
   readonly repeats?: boolean;
 }
 
-/** Steps that searches may still take; they stop at 0. Steps are counted, not time, so that a run is always judged alike. */
+/**
+ * The remaining search steps. Searches stop at 0. The limit is in steps rather than time so that the verdict is
+ * deterministic.
+ */
 export interface Budget {
   steps: number;
 }
 
-/** The value a key had before its first access: one that was read before any write of it began, else none. */
+/**
+ * Returns the value that a key had before its first access: a value that was read before any write of it started, or
+ * null if there is none.
+ */
 export function initialValue(accesses: readonly Access[]): number | null {
-  // Most reads find the write before them in the list; only values of the others are looked for among all writes.
+  // Most reads return the value of the preceding write in the list. Only the values of the other reads are looked up
+  // among all writes.
   const writtenUs = new Map<number | null, number>();
   const reads: Access[] = [];
   let last: Access | undefined;
@@ -42,19 +54,19 @@ export function initialValue(accesses: readonly Access[]): number | null {
   return first?.value ?? null;
 }
 
-/** The value of a key; undefined where the last write is one that no read is left for. */
+/** The value of a key. Undefined represents any value that no remaining read returns. */
 type Value = number | null | undefined;
 
 interface Settled {
   readonly needed: readonly Access[];
   readonly optional: readonly Access[];
-  /** Writes of each value; one that was there before counts, too. */
+  /** The number of writes of each value. The initial value counts as one write. */
   readonly writers: ReadonlyMap<Value, number>;
 }
 
 /**
- * Divides accesses into those that took effect for certain, by start, and writes that may have. A write that was never read
- * and that may never have taken effect explains nothing, and is left out.
+ * Splits accesses into those that definitely took effect (`needed`, sorted by start time) and writes that may have
+ * (`optional`). A write with an unknown outcome whose value was never read is irrelevant and is dropped.
  */
 function settled(accesses: readonly Access[], initial: number | null): Settled {
   const writers = new Map<number | null, number>([[initial, 1]]);
@@ -74,7 +86,8 @@ function settled(accesses: readonly Access[], initial: number | null): Settled {
     if (endUs !== Number.POSITIVE_INFINITY) {
       needed.push(access);
     } else if (firstReadUs !== undefined && writers.get(value) === 1) {
-      needed.push({ ...access, endUs: Math.max(startUs, firstReadUs) }); // the only one that can explain the read
+      // This is the only write that can explain the read.
+      needed.push({ ...access, endUs: Math.max(startUs, firstReadUs) });
     }
     const mayComeLater = repeats || (endUs === Number.POSITIVE_INFINITY && writers.get(value) !== 1);
     if (kind === "write" && mayComeLater && firstReadUs !== undefined) {
@@ -84,26 +97,26 @@ function settled(accesses: readonly Access[], initial: number | null): Settled {
   return { needed: needed.sort((a, b) => a.startUs - b.startUs), optional, writers };
 }
 
-/** A place in the search: some accesses have been put in order, the others are left. */
+/** A state of the search, in which some accesses have been linearized and the others remain. */
 interface Place {
   readonly value: Value;
-  /** Needed accesses before `next` that are not in order yet, by start. */
+  /** The needed accesses before index `next` that are not linearized yet, sorted by start time. */
   readonly begun: readonly Access[];
   readonly next: number;
-  /** Writes that may still take effect, or never. */
+  /** The writes that may or may not still take effect. */
   readonly optional: readonly Access[];
 }
 
 /**
- * Looks for an order of all accesses of a key in which each took effect between its start and its end and each read found
- * what the last write before it had left. That is the search of Wing and Gong (1993) with Lowe's memory of the places it
- * has been at (2017), and two rules that hold for a register and save most choices:
+ * Searches for an order of a key's accesses in which each takes effect between its start and its end, and each read
+ * returns the value of the preceding write. This is the algorithm of Wing and Gong (1993) with Lowe's memoization of
+ * visited states (2017). Two rules that hold for registers eliminate most branching:
  *
- * - A read of the present value can come at once.
- * - A write that no other reads depend on, with all of its own reads, can come at once as soon as the present value
- *   is not needed any more: no later operation can observe the difference.
+ * - A read of the current value can be linearized immediately.
+ * - Once the current value is no longer needed, a write can be linearized immediately together with all of its reads,
+ * provided that no other read depends on it. No later operation can observe the difference.
  *
- * @returns undefined when the budget was used up before there was an answer
+ * @returns undefined if the budget ran out before the search finished
  */
 export function isLinearizable(
   accesses: readonly Access[],
@@ -111,7 +124,7 @@ export function isLinearizable(
   budget: Budget,
 ): boolean | undefined {
   const { needed, optional, writers } = settled(accesses, initial);
-  // Made when first used: most histories have few accesses at a time, and are long.
+  // These are created lazily, because most histories are long and have little concurrency.
   let numbers: ReadonlyMap<Access, number> | undefined;
   const numbersOf = (some: readonly Access[]): string => {
     const known = numbers ?? new Map([...needed, ...optional].map((access, number) => [access, number]));
@@ -132,7 +145,7 @@ export function isLinearizable(
       if (alone.next > next && budget.steps <= 0) return undefined;
       ({ value, next } = alone);
     }
-    // Whatever starts after the first end of what is left cannot come next.
+    // An access cannot be next if it starts after the earliest end of the remaining accesses.
     let untilUs = begun.reduce((first, { endUs }) => Math.min(first, endUs), Number.POSITIVE_INFINITY);
     for (let one = needed[next]; one !== undefined && one.startUs <= untilUs; one = needed[next]) {
       begun.push(one);
@@ -144,7 +157,7 @@ export function isLinearizable(
     if (budget.steps <= 0) return undefined;
     waysOn ??= choices(needed, writers);
     const ways = waysOn({ ...place, value, begun, next }, untilUs);
-    // A write that repeats leaves no trace, so that a way on may lead in a circle even where there is but one.
+    // A repeatable write does not change the remaining accesses, so even a single successor can lead to a cycle.
     if (ways.length > 1 || optional.length > 0) {
       const name = `${value} ${next} ${numbersOf(begun)} ${numbersOf(place.optional)}`;
       budget.steps -= begun.length;
@@ -157,8 +170,8 @@ export function isLinearizable(
 }
 
 /**
- * Goes on past accesses during which there was no other: they came in the order in which they were sent. Undefined where one
- * of them did not read what was there.
+ * Advances past accesses that overlap no other access, because their order is fixed. Returns undefined if one of them
+ * is a read that returned the wrong value.
  */
 function pastLone(needed: readonly Access[], { value, next }: Place): Pick<Place, "value" | "next"> | undefined {
   for (let one = needed[next]; one !== undefined; one = needed[next]) {
@@ -171,7 +184,10 @@ function pastLone(needed: readonly Access[], { value, next }: Place): Pick<Place
   return { value, next };
 }
 
-/** Returns a function that lists the next steps from a search state. Accesses that can apply immediately are the only step. */
+/**
+ * Returns a function that lists the successors of a search state. If some accesses can be linearized immediately, that
+ * is the only successor.
+ */
 function choices(needed: readonly Access[], writers: Settled["writers"]) {
   const lastStarts = (wanted: Access["kind"]): ReadonlyMap<Value, number> =>
     new Map(needed.filter(({ kind }) => kind === wanted).map(({ value, startUs }) => [value, startUs]));
@@ -186,7 +202,7 @@ function choices(needed: readonly Access[], writers: Settled["writers"]) {
     const writes = begun.filter(({ kind }) => kind === "write");
     const isReadLater = (one: Value): boolean => (lastReads.get(one) ?? untilUs) > untilUs;
     const isRead = (one: Value): boolean => reads.has(one) || isReadLater(one);
-    // Writes that can come now, with all of their reads, without anybody else's noticing.
+    // A write is free if it can be linearized now, together with all of its reads, without affecting any other read.
     const isFree = (one: Value): boolean => !isRead(one) || (writers.get(one) === 1 && !isReadLater(one));
     const free = new Set<Value>(writes.map((one) => one.value).filter(isFree));
     const rest = free.size === 0 ? begun : begun.filter((one) => !free.has(one.value));
@@ -196,7 +212,8 @@ function choices(needed: readonly Access[], writers: Settled["writers"]) {
     const canComeBack =
       (lastWrites.get(value) ?? untilUs) > untilUs || [...writes, ...optional].some((one) => one.value === value);
     const mayLeave = present === undefined || canComeBack;
-    const firstToEnd = new Map<Value, Access>(); // of equal writes
+    // Among writes of the same value, only the one that ends first is tried.
+    const firstToEnd = new Map<Value, Access>();
     for (const write of writes.toSorted((a, b) => b.endUs - a.endUs)) firstToEnd.set(write.value, write);
     const ways: Place[] = [];
     for (const [written, write] of firstToEnd) {
@@ -208,7 +225,7 @@ function choices(needed: readonly Access[], writers: Settled["writers"]) {
     const offered = new Set([present]);
     for (const write of mayLeave ? optional : []) {
       if (write.startUs > untilUs || offered.has(write.value) || !isRead(write.value)) continue;
-      offered.add(write.value); // of equal writes that need not take effect one is as good as another
+      offered.add(write.value); // Optional writes of the same value are interchangeable.
       const others = write.repeats ? optional : optional.filter((one) => one !== write);
       ways.push({ value: write.value, begun: rest, next, optional: others });
     }

@@ -6,7 +6,7 @@ import { momentText, operationText, type Proof } from "./proof.ts";
 
 const colors = { reads: "var(--line-2)", writes: "var(--line-1)" } as const;
 
-/** Draws the result of the search, and the shortest proof if there is a violation. */
+/** Renders the result of the search, and the minimal proof if there is a violation. */
 export function historySection(history: NonNullable<Summary["history"]>): Html {
   const { keys, operations, violated, unchecked, unchecked_because: why, proof } = history;
   const state: Result =
@@ -23,7 +23,7 @@ ${state}</p>
 ${proof === null ? nothing : figure(proof)}`;
 }
 
-/** Draws the proof as bars. Only the order matters, so instants are drawn at equal distances. */
+/** Renders the proof as bars. Only the order matters, so timestamps are spaced evenly. */
 function figure({ key, worker, operations }: Proof): Html {
   const fromMs = operations[0]?.from_ms ?? 0;
   const instants = [...new Set(operations.flatMap(({ from_ms, to_ms }) => [from_ms, to_ms ?? []].flat()))];

@@ -1,11 +1,11 @@
 import { type Access, type Budget, isLinearizable } from "./search.ts";
 
 /**
- * A part of a history that is not linearizable and proves that the whole is not: leave any access out, and it proves
- * nothing any more. By start.
+ * Returns a minimal subset of a history that proves it is not linearizable, sorted by start time. Removing any access
+ * from the subset would invalidate the proof.
  *
  * @param accesses A history that is not linearizable.
- * @param budget Where it ends early, the part is longer than it had to be.
+ * @param budget If the budget runs out, the result may not be minimal.
  */
 export function shortestProof(accesses: readonly Access[], initial: number | null, budget: Budget): readonly Access[] {
   const proves = (part: readonly Access[]): boolean =>
@@ -21,7 +21,10 @@ export function shortestProof(accesses: readonly Access[], initial: number | nul
   return [...reads, ...writes].sort((a, b) => a.startUs - b.startUs);
 }
 
-/** The writes started and the reads completed when the violation first became detectable, or up to twice as many. */
+/**
+ * Returns a short prefix of the history that proves the violation: the writes that had started and the reads that had
+ * completed by some time. The prefix is at most twice as long as necessary.
+ */
 function shortestBeginning(
   accesses: readonly Access[],
   proves: (part: readonly Access[]) => boolean,
@@ -37,7 +40,7 @@ function shortestBeginning(
   return byStart;
 }
 
-/** Leaves out as many items as it can, in ever smaller pieces, while the rest still does. */
+/** Removes as many items as possible, in progressively smaller chunks, while the predicate still holds for the rest. */
 function leastOf<T>(items: readonly T[], does: (rest: readonly T[]) => boolean): T[] {
   let rest = [...items];
   for (let piece = Math.ceil(rest.length / 2); piece >= 1; piece = piece === 1 ? 0 : Math.ceil(piece / 2)) {
@@ -52,8 +55,9 @@ function leastOf<T>(items: readonly T[], does: (rest: readonly T[]) => boolean):
 }
 
 /**
- * True when each value that was read in this part is written in it, and no write that was left out can be the one that a
- * read found: it began after the read had ended, or a write of the part came between the two.
+ * Returns true if a subset is sound on its own. It must contain a write for each value that it reads, and no omitted
+ * write may be able to explain a read. An omitted write is ruled out if it started after the read ended, or if a write
+ * in the subset came between the two.
  */
 function isWhole(part: readonly Access[], all: readonly Access[], budget: Budget): boolean {
   const kept = new Set(part);

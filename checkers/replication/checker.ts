@@ -8,12 +8,12 @@ import type { FollowedWrites } from "./read.ts";
 
 const path = "observe.replication";
 
-/** Follows every acknowledged write over the members' feeds, if the experiment sets `observe.replication`. */
+/** Tracks every acknowledged write through the members' event feeds, if the experiment sets `observe.replication`. */
 export const replication: BuiltInChecker<FollowedWrites | null> = {
   name: "replication",
   title: "Replication",
   check: { name: "replication", title: "Was every acknowledged write tracked to every member?" },
-  // Only objectives say how much replication is enough, so the checker has no property.
+  // Only objectives define how much replication is enough, so this checker has no properties.
   properties: {},
   metrics: {
     persisted_ratio: {

@@ -1,7 +1,7 @@
 /**
- * Columns of `replication.parquet`; times as in `events.parquet`, all of one row by one clock. `state`: `seen`;
- * `missing`, not seen within the deadline by a feed without gaps; `unknown`, not seen, but it may have been
- * missed.
+ * The columns of `replication.parquet`. Times have the same format as in `events.parquet`, and all times in a row come
+ * from one clock. `state` is `seen`, `missing` (not seen within the deadline on an uninterrupted feed) or `unknown`
+ * (not seen, but the observer may have missed it).
  */
 export const replicationColumns = [
   { name: "worker", type: "INT32", nullable: false, description: "index of the worker that wrote and watched" },

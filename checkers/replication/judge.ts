@@ -19,7 +19,10 @@ import {
 import { doubtsOf } from "./validity.ts";
 import { type Writes, writeMetrics, writesOf } from "./writes.ts";
 
-/** Measures how fast acknowledged writes reached the members. Slow replication is not a violation; objectives set its limits. */
+/**
+ * Measures how quickly acknowledged writes reached the members. Slow replication is not a violation by itself: only
+ * objectives limit it.
+ */
 export function judge({ spec, ...rest }: AnalyzedRun<FollowedWrites | null>, deadlineMs: number): BuiltInJudgement {
   const run = { ...rest, spec: { ...spec, endpoints: honestMembers(spec.endpoints) } };
   const found = replicationOf(run, deadlineMs);

@@ -7,27 +7,27 @@ const chunkEvents = 8_192;
 type ColumnName = (typeof replicationColumns)[number]["name"];
 type SightingState = "seen" | "missing" | "unknown";
 
-/** An acknowledged write whose spreading is followed; µs. */
+/** An acknowledged write whose replication is tracked. Times are in microseconds. */
 export interface FollowedWrite {
   readonly event: string;
   readonly measured: boolean;
-  /** Ordinal of the member that acknowledged it. */
+  /** The ordinal of the member that acknowledged the write. */
   readonly acceptedBy: number;
   readonly sentUs: number;
   readonly acceptedUs: number;
 }
 
-/** Events column by column: 32 bytes an event and its name, and 16 bytes more for each member. */
+/** A columnar block of events. Each event uses 32 bytes plus its name, and 16 more bytes per member. */
 class Chunk {
   rows = 0;
   readonly events: string[] = [];
   readonly measured = new Uint8Array(chunkEvents);
   readonly acceptedBy = new Int16Array(chunkEvents);
-  /** Members where it was not seen yet. */
+  /** For each event, the number of members at which it has not been seen yet. */
   readonly left = new Uint16Array(chunkEvents);
   readonly sentUs = new Float64Array(chunkEvents);
   readonly acceptedUs = new Float64Array(chunkEvents);
-  /** By event and member; NaN where it was not seen. */
+  /** The times at which events were seen, indexed by event and member. NaN means not seen. */
   readonly seenUs: Float64Array;
   readonly notBeforeUs: Float64Array;
 
@@ -37,14 +37,17 @@ class Chunk {
   }
 }
 
-/** Every followed write of one worker, and when it came to show at each member; kept in memory while the load runs. */
+/**
+ * Records every tracked write of one worker and when it became visible on each member. The log is kept in memory during
+ * the load.
+ */
 export class ReplicationLog {
   readonly #worker: number;
   readonly #ordinals: readonly number[];
   readonly #chunks: Chunk[] = [];
   #rows = 0;
 
-  /** @param ordinals Of the members, in the order in which they are meant below. */
+  /** @param ordinals The members' ordinals. The `member` parameter of each method is an index into this array. */
   constructor(worker: number, ordinals: readonly number[]) {
     this.#worker = worker;
     this.#ordinals = ordinals;
@@ -54,7 +57,7 @@ export class ReplicationLog {
     return this.#rows;
   }
 
-  /** @returns the row, by which the event is meant from now on */
+  /** Adds a write and returns its row number, which identifies it in later calls. */
   add(write: FollowedWrite): number {
     let chunk = this.#chunks.at(-1);
     if (chunk === undefined || chunk.rows === chunkEvents) {
@@ -74,9 +77,10 @@ export class ReplicationLog {
   }
 
   /**
-   * Notes where an event was seen; only the first time counts.
+   * Records that an event was seen at a member. Only the first observation counts.
    *
-   * @returns members where it is yet to be seen, or undefined when it was seen there before
+   * @returns the number of members that have yet to report the event, or undefined if this member had already reported
+   * it
    */
   see(row: number, member: number, { seenUs, notBeforeUs }: Sighting): number | undefined {
     const [chunk, at] = this.#at(row);
@@ -96,10 +100,10 @@ export class ReplicationLog {
   }
 
   /**
-   * Writes `replication.parquet`, and forgets the rows.
+   * Writes `replication.parquet` and releases the rows.
    *
-   * @param missed True when events at a member between two instants may not have been reported.
-   * @param endUs When observation ended.
+   * @param missed Returns true if a member's events between two times may not have been reported.
+   * @param endUs The time at which observation ended.
    */
   async write(
     file: string,

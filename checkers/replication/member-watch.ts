@@ -5,7 +5,10 @@ import type { Clock } from "../../workloads/core/clock.ts";
 import type { FeedDelivery, MemberFeed } from "../../workloads/core/connector.ts";
 import { emptyHistogram, recordUs, summaryMs } from "../../workloads/core/histogram.ts";
 
-/** When an event came to show at a member, µs: at `seenUs`, or, when `notBeforeUs` is a number, between the two. */
+/**
+ * The time at which an event became visible on a member, in microseconds. It is exactly `seenUs` if `notBeforeUs` is
+ * NaN, and otherwise lies between the two.
+ */
 export interface Sighting {
   readonly seenUs: number;
   readonly notBeforeUs: number;
@@ -17,23 +20,23 @@ export interface SightingSink {
   caughtUp(covers: (event: string) => boolean, at: Sighting): void;
 }
 
-/** An interval in which events at the member may have been missed, µs. */
+/** An interval in which a member's events may have been missed, in microseconds. */
 interface Gap {
   readonly fromUs: number;
   readonly toUs: number;
   readonly why: string;
 }
 
-/** Gaps beyond this number are reported as one long gap. */
+/** The maximum number of gaps to record. Further gaps are merged into the last one. */
 const mostGaps = 100;
 
 /**
- * The feed of one member, over all its streams: gives arrivals their time, and keeps account of the stretches in which
- * nothing could be seen.
+ * Follows one member's event feed across reconnects. It timestamps the events and records the gaps in which events
+ * could not be observed.
  *
- * Events that arrive as they happen are stamped with this worker's clock. An event that a new stream reports from the time
- * before it gets the member's own time where it says it, put on this clock by the shortest way of a message seen so far;
- * else only the two ends are known: when the last stream fell silent, and now.
+ * Live events are timestamped with this worker's clock. For an event that a new stream replays, the member's own
+ * timestamp is used if there is one, converted to this clock with the shortest transit time seen so far. Otherwise the
+ * event is only known to have occurred between the last message of the previous stream and now.
  */
 export class MemberWatch implements MemberFeed {
   readonly endpoint: Endpoint;
@@ -41,14 +44,19 @@ export class MemberWatch implements MemberFeed {
   readonly #clock: Clock;
   readonly #sink: SightingSink;
   readonly #gaps: Gap[] = [];
-  /** Delay that the feed and this worker added to messages, above the shortest transit time so far. */
+  /**
+   * A histogram of the delay that the feed and this worker added to messages, beyond the shortest transit time so far.
+   */
   readonly #lag = emptyHistogram();
   #open = false;
   #heardUs: number;
-  /** Up to when the streams before this one can be relied on. */
+  /** The time up to which the previous streams are known to be complete. */
   #lostUs: number;
   #askedUs = 0;
-  /** Arrival here minus the member's time: clock difference and way, at least. */
+  /**
+   * The smallest observed difference between arrival time and the member's timestamp: clock offset plus minimum network
+   * delay.
+   */
   #transitUs = Number.POSITIVE_INFINITY;
   #roundTripUs = Number.POSITIVE_INFINITY;
   #why = "its feed was never opened";
@@ -64,7 +72,7 @@ export class MemberWatch implements MemberFeed {
     this.#lostUs = this.#heardUs;
   }
 
-  /** A stream is being asked for. */
+  /** Records that a new stream is being requested. */
   asked(): void {
     this.#askedUs = this.#now();
   }
@@ -88,22 +96,22 @@ export class MemberWatch implements MemberFeed {
     this.#busyMs += performance.now() - begunMs;
   }
 
-  /** The stream is over, or could not be had. */
+  /** Records that the stream has ended or could not be opened. */
   ended(why: string): void {
     if (this.#open) {
-      this.#lostUs = this.#heardUs; // it may have been dead since it was last heard
+      this.#lostUs = this.#heardUs; // The stream may have been broken since its last message.
     }
     this.#open = false;
     this.#why = why;
   }
 
-  /** True when events between two instants may have been missed. */
+  /** Returns true if events between two times may have been missed. */
   missed(fromUs: number, toUs: number): boolean {
     const closed = this.#gaps.some((gap) => gap.fromUs < toUs && gap.toUs > fromUs);
     return closed || (!this.#open && this.#lostUs < toUs);
   }
 
-  /** Time spent processing messages, ms. */
+  /** The time spent processing messages, in milliseconds. */
   get busyMs(): number {
     return this.#busyMs;
   }

@@ -3,27 +3,33 @@ import { honestMembers } from "../../schema/network/validators.ts";
 import type { WorkerFiles } from "../checker.ts";
 import { replicationColumns } from "./columns.ts";
 
-/** One worker's acknowledged writes, followed to every member. */
+/** One worker's acknowledged writes, each tracked to every member. */
 export interface FollowedWrites {
-  /** Those of the whole run, warm-up included. */
+  /** The number of writes tracked during the entire run, including the warm-up. */
   readonly followed: number;
-  /** Those of the measure phase. */
+  /** The writes of the measure phase. */
   readonly writes: readonly FollowedWrite[];
 }
 
-/** An acknowledged write, and when it came to show at each member. */
+/** An acknowledged write and how long it took to become visible on each member. */
 export interface FollowedWrite {
-  /** When it was acknowledged, ms since 1970 on the conductor's clock, which the worker kept by one reading before the load. */
+  /**
+   * The time of the acknowledgment, in Unix milliseconds on the conductor's clock. The worker synchronizes with that
+   * clock once before the load.
+   */
   readonly atMs: number;
-  /** Ordinal of the member that acknowledged it. */
+  /** The ordinal of the member that acknowledged the write. */
   readonly acceptedBy: number;
-  /** True if the write eventually appeared there; undefined if unknown. */
+  /** True if the write eventually appeared on the acknowledging member. Undefined if that is unknown. */
   readonly isPersisted: boolean | undefined;
-  /** Time until the write appeared at each member, ms: infinity when that is over the deadline, NaN if unknown. */
+  /**
+   * The time until the write appeared on each member, in milliseconds. Infinity means after the deadline, and NaN means
+   * unknown.
+   */
   readonly times: readonly number[];
 }
 
-/** Reads the followed writes of one worker. Returns null if replication was not observed. */
+/** Reads the tracked writes of one worker. Returns null if replication was not observed. */
 export async function readFollowedWrites({ spec, result, read }: WorkerFiles): Promise<FollowedWrites | null> {
   if (spec.replication === undefined) return null;
   const { deadlineMs } = spec.replication;
@@ -39,11 +45,11 @@ export async function readFollowedWrites({ spec, result, read }: WorkerFiles): P
 const stateNames = ["seen", "missing", "unknown"];
 
 /**
- * Reads `replication.parquet` strictly: all of this worker, and for each event one row of every member, in the order of
- * `members`.
+ * Reads and validates `replication.parquet`. All rows must belong to this worker, and each event must have one row per
+ * member, in the order of `members`.
  *
- * @param members Ordinals of the network's members.
- * @throws Error saying what is wrong with the file; the caller turns it into a reason.
+ * @param members The ordinals of the network's members.
+ * @throws Error if the file is invalid. The caller reports the message.
  */
 export async function readReplication(
   file: string,
@@ -70,7 +76,8 @@ export async function readReplication(
     if (Number.isNaN(latest)) {
       return data.state[row] === unknown ? Number.NaN : Number.POSITIVE_INFINITY;
     }
-    // Seen between two instants: the later one counts, unless the deadline lies between them.
+    // If the write appeared within an interval, the end of the interval is used. The result is unknown if the deadline
+    // falls inside it.
     const earliest = after(data.not_before_us[row]);
     return latest <= deadlineMs ? latest : earliest <= deadlineMs ? Number.NaN : Number.POSITIVE_INFINITY;
   };
@@ -89,7 +96,7 @@ export async function readReplication(
   return { followed: rows / members.length, writes };
 }
 
-/** Every event has one row of each member, side by side. */
+/** Checks that every event has one row per member, and that these rows are consecutive. */
 function checkEvents(
   { event, phase, member }: Readonly<Record<"event" | "phase" | "member", Integers>>,
   members: readonly number[],

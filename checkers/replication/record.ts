@@ -2,7 +2,7 @@ import { honestMembers } from "../../schema/network/validators.ts";
 import type { BuiltInRecorder, DriverWorker } from "../checker.ts";
 import { ReplicationWatch } from "./watch.ts";
 
-/** Follows the writes of one worker to every member. */
+/** Tracks the replication of one worker's writes to every member. */
 export function record(
   { spec, index, connector, clock, stop, over }: DriverWorker,
   { deadlineMs }: { readonly deadlineMs: number },

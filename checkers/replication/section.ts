@@ -6,7 +6,7 @@ import type { Summary, TextTable } from "../../schema/results/summary.ts";
 type Found = NonNullable<Summary["replication"]>;
 type Nodes = NonNullable<Summary["nodes"]>;
 
-/** Draws the spread of acknowledged writes. Returns null if nothing was written. */
+/** Renders the report section on replication times. Returns null if nothing was written. */
 export function replicationSection(summary: Summary): Html | null {
   const { replication: found, nodes = [] } = summary;
   if (found === undefined || found.events === 0) {
@@ -20,7 +20,7 @@ ${faultTable(summary, found)}
 <p class="note">Accepted: acknowledged writes, at a member those that it acknowledged. Persisted: the share that appeared at the member that acknowledged them. Replicated: the share that appeared there within ${formatMs(found.deadline_ms)}. 0 ms: the write appeared before the client received the acknowledgement. Each time may be off by ${formatMs(found.error_ms)} to either side.</p>`;
 }
 
-/** Times to replicate to a majority, to all members and to each, as ranges on a logarithmic scale. */
+/** Renders the replication times to a majority, to all members and to each member, as ranges on a logarithmic scale. */
 function spreadFigure({ all_ms, majority_ms, deadline_ms: deadlineMs }: Found, nodes: Nodes): Html {
   const spreads = [
     { name: "majority", times: majority_ms },
@@ -61,7 +61,7 @@ function spreadFigure({ all_ms, majority_ms, deadline_ms: deadlineMs }: Found, n
   });
 }
 
-/** Table of writes by member; nothing for summaries without them. */
+/** Renders the table of writes per member, or nothing if the summary has no such data. */
 function writesTable(summary: Summary): Html {
   const rows = (summary.nodes ?? []).flatMap(({ pod, ordinal, writes }) => {
     if (writes === undefined) return [];
@@ -75,11 +75,11 @@ function writesTable(summary: Summary): Html {
   return rows.length === 0 ? nothing : table("Writes by the member that answered", heads, rows);
 }
 
-/** A time to replicate; without a number it is over the deadline. */
+/** Formats a replication time. Null means that the deadline was exceeded. */
 const spreadText = (ms: number | null, deadlineMs: number): string =>
   ms === null ? `> ${formatMs(deadlineMs)}` : formatMs(ms);
 
-/** The table has no rows if nothing was written. */
+/** Returns the table of replication times. It has no rows if nothing was written. */
 export function replicationTable(found: Found, nodes: Nodes): TextTable {
   const share = (ratio: number | null): string => (ratio === null ? "–" : formatRatio(ratio));
   const row = (name: string, spread: (typeof nodes)[number]["replication_ms"], ...shares: readonly string[]) => [

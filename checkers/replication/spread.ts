@@ -10,28 +10,36 @@ import type { FollowedWrite, FollowedWrites } from "./read.ts";
 import type { Writes } from "./writes.ts";
 
 /**
- * Time from a write's acknowledgement until it shows at another member: 0 when it showed there already.
+ * The distribution of the time from a write's acknowledgment until it is visible on a member. The time is 0 if it was
+ * already visible.
  *
- * An event that was not seen within the deadline is censored: all that is known is that it took longer. It stays in
- * every distribution, behind all that were seen, so a percentile beyond the share that was seen is no number (null) but
- * "over the deadline". One that may have been missed is taken for not seen, the worse of the two, and counted.
+ * A write that was not seen within the deadline is censored: it is only known to have taken longer. It remains in the
+ * distribution, ranked after all writes that were seen, so a percentile that falls among such writes is null ("over the
+ * deadline"). A write that the observer may have missed is conservatively treated as not seen, and is counted in
+ * `unknown`.
  */
 export interface Spread {
-  /** Acknowledged writes of the measure phase. */
+  /** The number of acknowledged writes in the measure phase. */
   readonly events: number;
-  /** Surely seen within the deadline. */
+  /** The number of writes that were definitely seen within the deadline. */
   readonly inTime: number;
-  /** May have been seen within the deadline, or not. */
+  /** The number of writes that may or may not have been visible within the deadline. */
   readonly unknown: number;
-  /** Nearest rank over all events, ms; null over the deadline, or without events. */
+  /**
+   * The nearest-rank percentiles over all writes, in milliseconds. Null if over the deadline or if there were no
+   * writes.
+   */
   readonly percentiles: Readonly<Record<PercentileName, number | null>>;
-  /** The same if every unknown one was seen at once: the better of the two. */
+  /** The best-case percentiles, assuming that every unknown write was visible immediately. */
   readonly atBest: Readonly<Record<PercentileName, number | null>>;
 }
 
 interface MemberReplication extends Spread {
   readonly endpoint: Endpoint;
-  /** Writes it acknowledged, and of these the ones that surely, or perhaps, showed at it in the end. */
+  /**
+   * The number of writes that this member acknowledged. `persisted` counts those that eventually appeared on it, and
+   * `persistedUnknown` those that may have.
+   */
   readonly accepted: number;
   readonly persisted: number;
   readonly persistedUnknown: number;
@@ -39,20 +47,20 @@ interface MemberReplication extends Spread {
 
 export interface Replication {
   readonly deadlineMs: number;
-  /** Members that make a majority. */
+  /** The number of members that form a majority. */
   readonly majoritySize: number;
-  /** Until an event showed at every member, and at a majority. */
+  /** The time until a write was visible on all members, and on a majority. */
   readonly all: Spread;
   readonly majority: Spread;
   readonly persisted: number;
   readonly persistedUnknown: number;
   readonly members: readonly MemberReplication[];
   readonly writes: readonly FollowedWrite[];
-  /** Greatest error of any of these times, ms; see {@link errorOf}. */
+  /** The maximum measurement error of these times, in milliseconds. See {@link errorOf}. */
   readonly errorMs: number;
 }
 
-/** Combines the followed writes of all workers. */
+/** Combines the tracked writes of all workers. */
 export function replicationOf(
   { spec, workers, observations }: Pick<AnalyzedRun<FollowedWrites | null>, "spec" | "workers" | "observations">,
   deadlineMs: number,
@@ -81,11 +89,11 @@ export function replicationOf(
   };
 }
 
-/** Spread of these writes to every member. */
+/** Returns the distribution of the time until these writes were visible on every member. */
 export const spreadToAll = (writes: readonly FollowedWrite[]): Spread =>
   spreadOf(writes.map(({ times }) => lastOf(times, times.length)));
 
-/** When the `count`-th member had it; NaN when that depends on a member whose state is unknown. */
+/** Returns the time until `count` members had the write, or NaN if that depends on a member whose state is unknown. */
 function lastOf(row: readonly number[], count: number): number {
   const known = row.filter((time) => !Number.isNaN(time)).sort((a, b) => a - b);
   const atWorst = known[count - 1] ?? Number.POSITIVE_INFINITY;
@@ -106,10 +114,10 @@ function spreadOf(times: readonly number[]): Spread {
 }
 
 /**
- * Greatest error of a time to replicate. Acknowledgement and sighting are stamped by one clock, that of the worker, so
- * no clock difference comes in. Each may be stamped late: by its message's way, which is shorter than the shortest
- * exchange with the member, and by what messages wait on top of that (p99 of the feed's lag). One makes the difference
- * longer, the other shorter; so this is a bound to both sides.
+ * Returns the maximum measurement error of a replication time. The worker's clock timestamps both the acknowledgment
+ * and the feed event, so there is no clock skew. Each timestamp can be late by the one-way network delay, which is less
+ * than the shortest round trip to the member, plus queuing delay (the p99 of the feed's lag). A late feed event
+ * lengthens the result and a late acknowledgment shortens it, so the bound applies in both directions.
  */
 function errorOf(workers: readonly WorkerData[]): number {
   const bounds = workers.flatMap((worker) =>
@@ -122,7 +130,10 @@ function errorOf(workers: readonly WorkerData[]): number {
   return Math.max(0, ...bounds.filter(Number.isFinite));
 }
 
-/** Shortest exchange with a member, among operations it answered at the first attempt; infinity when there was none. */
+/**
+ * Returns the shortest round trip to a member among the operations that needed only one attempt, or infinity if there
+ * was none.
+ */
 function shortestExchangeMs(worker: WorkerData, ordinal: number): number {
   let shortestUs = Number.POSITIVE_INFINITY;
   eachOperation([worker], ({ endpoint, attempts, sentUs, completedUs }) => {
@@ -135,7 +146,7 @@ function shortestExchangeMs(worker: WorkerData, ordinal: number): number {
 
 const share = (part: number, whole: number): number | null => (whole === 0 ? null : part / whole);
 
-/** `replication` of the summary. */
+/** Returns the `replication` field of the run summary. */
 export function replicationSummary(found: Replication): NonNullable<Summary["replication"]> {
   const { all, majority, persisted } = found;
   return {
@@ -151,7 +162,7 @@ export function replicationSummary(found: Replication): NonNullable<Summary["rep
   };
 }
 
-/** `nodes` of the summary. */
+/** Returns the `nodes` field of the run summary. */
 export function nodesOf({ members }: Replication, writes: Writes | null): NonNullable<Summary["nodes"]> {
   return members.map(({ endpoint, accepted, persisted, events, inTime, unknown, percentiles }, place) => {
     const own = writes?.members[place];
@@ -170,9 +181,9 @@ export function nodesOf({ members }: Replication, writes: Writes | null): NonNul
 }
 
 /**
- * Metrics of replication; a percentile over the deadline is infinite.
+ * Returns the replication metrics. A percentile over the deadline is infinite.
  *
- * @param writes With them also `writes.persisted_ratio`, in which a write that was not acknowledged counts as not there.
+ * @param writes If given, `writes.persisted_ratio` is added, in which an unacknowledged write counts as not persisted.
  * @param atBest Counts writes with an unknown state as seen.
  */
 export function replicationMetrics(found: Replication, writes: Writes | null, atBest = false): Record<string, number> {

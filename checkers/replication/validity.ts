@@ -24,12 +24,14 @@ export const fixes = {
   returned: "Read the member's log after its restart; a longer deadline shows whether it is only slow.",
 } as const;
 
-/** Reports of a feed may wait this long, at the 99th percentile, in the feed and in the driver. */
+/** The maximum acceptable p99 delay of feed events within the feed and the driver. */
 const mostFeedLagMs = 20;
 
 type Run = AnalyzedRun<FollowedWrites | null>;
 
-/** Checks that every acknowledged write was followed, and that no objective depends on writes that may have been missed. */
+/**
+ * Checks that every acknowledged write was tracked, and that no objective depends on writes that may have been missed.
+ */
 export function doubtsOf(run: Run, replication: Replication, writes: Writes | null) {
   const found = new Findings();
   const system = systemOf(run.experiment.network);
@@ -45,7 +47,7 @@ export function doubtsOf(run: Run, replication: Replication, writes: Writes | nu
   return { unknown: of("failure"), warnings: of("warning") };
 }
 
-/** The event log, made apart, has as many acknowledged writes as were followed. */
+/** Checks that the number of tracked writes matches the acknowledged writes in the independently recorded event log. */
 function checkFollowed(worker: WorkerData, { experiment, observations }: Run, found: Findings): void {
   const { index, result } = worker;
   const { judged, writes } = systemOf(experiment.network);
@@ -101,7 +103,10 @@ function checkEnough(judged: readonly Objective[], { all }: Replication, system:
   }
 }
 
-/** Delay that worker or feed added to reports. It makes times longer, so it can only excuse a missed bound. */
+/**
+ * Checks the delay that the worker or the feed added to events. It only lengthens replication times, so it can
+ * invalidate a missed objective but not a met one.
+ */
 function checkOwnLag(
   judged: readonly Objective[],
   replication: Replication,
@@ -125,17 +130,17 @@ function checkOwnLag(
   }
 }
 
-/** A stretch in which a fault kept a member from serving, ms since 1970 on the conductor's clock. */
+/** A period in which a fault made a member unavailable, in Unix milliseconds on the conductor's clock. */
 interface Absence {
   readonly kind: FaultEvidence["kind"];
   readonly fromMs: number;
-  /** Infinity when it was not seen to come back. */
+  /** Infinity if the member was never observed to become ready again. */
   readonly toMs: number;
 }
 
 /**
- * Warns about members that a fault took down and that did not receive writes in time. The replicated share is correct as
- * measured; the warning explains it, so that users do not mistake it for slow replication.
+ * Warns about members that a fault took down and that did not receive writes in time. The measured ratio is correct.
+ * The warning explains it so that users do not mistake it for slow replication.
  */
 function checkReturned(run: Run, { deadlineMs, members, writes }: Replication, found: Findings): void {
   const { catchUp } = systemOf(run.experiment.network);

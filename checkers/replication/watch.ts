@@ -8,22 +8,25 @@ import type { Completed } from "../../workloads/core/load.ts";
 import { ReplicationLog } from "./log.ts";
 import { MemberWatch, type Sighting } from "./member-watch.ts";
 
-/** Before a feed that broke off is opened again. */
+/** The delay before an interrupted feed is reopened. */
 const pauseUs = 100_000;
-/** An event that no write claims for this long after the longest operation is not one of this worker's. */
+/**
+ * How long, beyond the operation timeout, an event is kept while no write matches it. After that, it is assumed to
+ * belong to another worker.
+ */
 const unclaimedUs = 10_000_000;
-/** Interval of looking for the end of the last replication. */
+/** The interval for checking whether all writes have been replicated. */
 const sweepUs = 20_000;
 
 export interface ReplicationPlan extends Pick<RunSpec, "endpoints" | "timeoutMs"> {
   readonly worker: number;
-  /** After its acknowledgement, an event is to be seen everywhere within this. */
+  /** The time after its acknowledgment within which a write must be visible on every member. */
   readonly deadlineMs: number;
 }
 
 type Observe = NonNullable<Connector["observe"]>;
 
-/** Sightings of an event before its write was acknowledged; by member. */
+/** The observations of an event that arrived before its write was acknowledged, indexed by member. */
 interface Early {
   readonly firstUs: number;
   readonly sightings: (Sighting | undefined)[];
@@ -35,11 +38,11 @@ interface Covering {
 }
 
 /**
- * Follows this worker's acknowledged writes over the feeds of all members: when each came to show where.
+ * Tracks when each of this worker's acknowledged writes appears in the event feed of each member.
  *
- * Every worker watches every member for its own writes only: acknowledgement and sighting are then stamped by one
- * clock, and no offset between workers comes in. Where a feed can be asked for one worker's events alone, as that of
- * kv, this costs no more than sharing members out.
+ * Every worker watches all members, but only for its own writes. One clock then timestamps both the acknowledgment and
+ * the feed event, so clock skew between workers has no effect. If a feed can be filtered by worker, as the kv feed can,
+ * this costs no more than dividing the members among the workers.
  */
 export class ReplicationWatch {
   readonly #plan: ReplicationPlan;
@@ -47,11 +50,11 @@ export class ReplicationWatch {
   readonly #clock: Clock;
   readonly #watches: readonly MemberWatch[];
   readonly #log: ReplicationLog;
-  /** Rows of events that are yet to be seen at some member. */
+  /** The log rows of the events that some member has not reported yet, by event name. */
   readonly #outstanding = new Map<string, number>();
-  /** In the order of their first sighting. */
+  /** The events that were seen before their acknowledgment, oldest first. */
   readonly #early = new Map<string, Early>();
-  /** By member. */
+  /** The catch-up notifications of each member. Each one marks a set of events as seen. */
   readonly #coverings: Covering[][];
   readonly #ended = new AbortController();
   readonly #following: Promise<unknown>;
@@ -61,9 +64,9 @@ export class ReplicationWatch {
   #endUs = Number.POSITIVE_INFINITY;
 
   /**
-   * Opens the feeds; the load need not wait for them.
+   * Opens the feeds in the background. The load does not need to wait for them.
    *
-   * @param over Closes them whatever else happens.
+   * @param over Closes the feeds when aborted.
    */
   constructor(plan: ReplicationPlan, observe: Observe, clock: Clock, over: AbortSignal) {
     this.#plan = plan;
@@ -85,7 +88,7 @@ export class ReplicationWatch {
     this.#following = Promise.all(this.#watches.map((watch) => this.#follow(watch)));
   }
 
-  /** Takes note of a write that names its event, once it is acknowledged. */
+  /** Starts tracking an acknowledged write, if its outcome has an event name. */
   completed({ outcome, sentUs, completedUs }: Completed, measured: boolean): void {
     const { ok, event } = outcome;
     if (!ok || event === undefined) {
@@ -106,7 +109,7 @@ export class ReplicationWatch {
     }
   }
 
-  /** Resolves when every event was seen everywhere, or the last one's deadline is over. */
+  /** Resolves when every event has been seen on every member, or when the deadline of the last write has passed. */
   async settled(stop: AbortSignal): Promise<void> {
     const untilUs = this.#lastAcceptedUs + this.#plan.deadlineMs * 1000;
     while (this.#outstanding.size > 0 && this.#clock.nowUs() < untilUs && !stop.aborted) {
@@ -114,7 +117,7 @@ export class ReplicationWatch {
     }
   }
 
-  /** Ends observation; the state at that time is the result. */
+  /** Stops observing and returns the result. */
   async stop(): Promise<ReplicationResult> {
     this.#endUs = this.#clock.nowUs();
     this.#ended.abort();
@@ -129,7 +132,7 @@ export class ReplicationWatch {
     };
   }
 
-  /** Writes `replication.parquet`, once observation has ended. */
+  /** Writes `replication.parquet`. Call it after observation has stopped. */
   async write(file: string): Promise<void> {
     const missed = (member: number, fromUs: number, toUs: number): boolean =>
       this.#watches[member]?.missed(fromUs, toUs) ?? true;
@@ -143,7 +146,7 @@ export class ReplicationWatch {
       watch.asked();
       const why = await this.#observe(watch, signal).then(() => "its feed was closed", messageOf);
       if (signal.aborted) {
-        return; // ended by us: no gap
+        return; // The feed was closed on purpose, so this is not a gap.
       }
       watch.ended(why);
       if (why !== told) {
@@ -187,7 +190,7 @@ export class ReplicationWatch {
     }
   }
 
-  /** Keeps an event for a write that may still name it, and forgets those that no write named in time. */
+  /** Stores an event whose write may still be acknowledged, and evicts the events that no write matched in time. */
   #meet(event: string, nowUs: number): Early {
     const early: Early = { firstUs: nowUs, sightings: [] };
     this.#early.set(event, early);

@@ -9,32 +9,33 @@ import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 
 type Percentiles = Record<PercentileName, number>;
 
-/** Writes that were answered, of the measure phase. */
+/** Statistics of the completed writes of the measure phase. */
 export interface WriteFigures {
-  /** Answered, well or badly, and of these badly. */
+  /** The number of completed writes, whether successful or not. `failed` counts the unsuccessful ones. */
   readonly count: number;
   readonly failed: number;
-  /** `writes` of a member in the summary: failed writes count as long as they took. */
+  /** The value of a member's `writes` field in the run summary. Here, failed writes count with their actual latency. */
   readonly answers: NonNullable<NonNullable<Summary["nodes"]>[number]["writes"]>;
   /**
-   * Percentiles from the intended time, ms; null without an answer. Failed writes rank behind all others, and a
-   * percentile that falls among them is infinite.
+   * Latency percentiles from the scheduled time, in milliseconds, or null if no write completed. Failed writes rank
+   * last, and a percentile that falls among them is infinite.
    */
   readonly latencyMs: Percentiles | null;
 }
 
-/** Figures of writes, for the network and for each member. */
+/** Write statistics for the network and for each member. */
 export interface Writes extends WriteFigures {
   readonly members: readonly (WriteFigures & { readonly endpoint: Endpoint })[];
-  /** Rate of the member that took fewest by that of the one that took most; null where none took any. */
+  /** The lowest write rate of any member divided by the highest, or null if no member accepted a write. */
   readonly balance: number | null;
 }
 
 /**
- * Writes over all workers and by the member that answered last; null where the load has none.
+ * Returns write statistics across all workers, in total and grouped by the member that responded last. Returns null if
+ * the workload has no writes.
  *
- * @param operations Names of the operations that write.
- * @param fromMs Start of the measure phase, ms since 1970.
+ * @param operations The names of the write operations.
+ * @param fromMs The start of the measure phase, in Unix milliseconds.
  */
 export function writesOf(
   spec: RunSpec,
@@ -68,12 +69,12 @@ export function writesOf(
   return { ...figuresOf([...byMember.values()], seconds), members, balance };
 }
 
-/** The writes that one member answered. */
+/** The writes that one member responded to. */
 interface Answered {
-  /** Latencies of those that were due in the measure phase. */
+  /** The latencies of the successful and the failed writes that were scheduled in the measure phase. */
   readonly good: Numbers;
   readonly bad: Numbers;
-  /** Answered well in the measure phase, whenever they were due. */
+  /** The number of writes that succeeded during the measure phase, regardless of when they were scheduled. */
   served: number;
 }
 
@@ -96,11 +97,14 @@ function figuresOf(members: readonly Answered[], seconds: number): WriteFigures 
   };
 }
 
-/** Percentiles by nearest rank; null of nothing. */
+/** Returns nearest-rank percentiles, or null if there are no values. */
 const percentilesOf = (values: Float64Array): Percentiles | null =>
   values.length === 0 ? null : byPercentile((name) => nearestRank(values, quantiles[name]) ?? Number.NaN);
 
-/** Metrics of writes: `writes.*` of the network, `writes.<ordinal>.*` of each member; infinite as in {@link WriteFigures}. */
+/**
+ * Returns the `writes.*` metrics of the network and the `writes.<ordinal>.*` metrics of each member. Latencies can be
+ * infinite, as described in {@link WriteFigures}.
+ */
 export function writeMetrics(found: Writes | null): Record<string, number> {
   if (found === null) {
     return {};

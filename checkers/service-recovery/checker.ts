@@ -1,6 +1,6 @@
 import type { BuiltInChecker } from "../checker.ts";
 
-/** Checks that every operation succeeds again after the last fault. It needs only the log of operations. */
+/** Checks that every operation succeeds again after the last fault. Only the event log is needed. */
 export const serviceRecovery: BuiltInChecker = {
   name: "service-recovery",
   title: "Service after faults",

@@ -3,7 +3,7 @@ import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
 import { isOnLinks } from "../../schema/links/link-set.ts";
 import { endOfFault, type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
 
-/** The time for which a fault or an action affected the network, in milliseconds since 1970. */
+/** The period during which a fault or an action affected the network, in Unix milliseconds. */
 export interface FaultPeriod {
   readonly isAction: boolean;
   readonly fromMs: number;
@@ -24,7 +24,7 @@ export function faultPeriods({ faults, members }: Protocol["conductor"]): FaultP
   });
 }
 
-/** Returns when a fault stopped holding its members back, although some of them never became ready again. */
+/** Returns the time at which a fault stopped affecting its members, even if some of them never became ready again. */
 function releasedAtMs(fault: FaultEvidence, createdAtMs: ReadonlyMap<string, number>): number {
   const { kind, applied, forMs = 0, members } = fault;
   const ends = members.map(({ readyAtMs, goneAtMs, replacementUid, down }) => {

@@ -11,12 +11,21 @@ export const fixes = {
   undisturbed: "Run again when the cluster is healthy and nothing else changes the network's pods or links.",
 } as const;
 
-/** Without `recover`, a shorter outage at the end of the load may be a slow election or restart. */
+/**
+ * The minimum outage at the end of the load that counts as a violation if `recover` is not set. A shorter one may be a
+ * slow election or restart.
+ */
 const shortestFinalOutageMs = 30_000;
-/** Requests that fail in a row prove an outage only if the usual success ratio makes that less likely than this. */
+/**
+ * The significance level: consecutive failures prove an outage only if their probability at the baseline success ratio
+ * is below this value.
+ */
 const chanceLimit = 0.001;
 
-/** Judges whether every operation of the workload succeeded again after the last fault. A run without faults has nothing to judge. */
+/**
+ * Checks that every operation of the workload succeeded again after the last fault. Returns undefined for a run without
+ * faults.
+ */
 export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
   const periods = faultPeriods(run.conductor);
   if (periods.every(({ isAction }) => isAction)) return undefined;
@@ -41,19 +50,22 @@ export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
   return proved === undefined ? notChecked(whyUnproved(open[0], times)) : violated(proved, run, times);
 }
 
-/** Returns the time within which an operation must succeed again. On a chain, a request follows the first new block. */
+/**
+ * Returns the time within which an operation must succeed again. A chain gets one extra request timeout, because
+ * requests can succeed only after the first new block.
+ */
 function allowedMs({ experiment, spec }: MeasuredRun): number {
   return (experiment.recover ?? Number.POSITIVE_INFINITY) + (spec.chain === undefined ? 0 : spec.timeoutMs);
 }
 
 /**
- * Returns the length of an outage after the last fault that counts as a violation. Consensus protocols double their timeouts while
- * they lack a quorum, so a chain may need twice the length of its halt.
+ * Returns the minimum length of an outage after the last fault that counts as a violation. Consensus protocols double
+ * their timeouts while they lack a quorum, so a chain may need twice the length of its halt.
  */
 function provingMs(run: MeasuredRun, { lastServedMs }: Outage, periods: readonly FaultPeriod[], times: Times): number {
   const { experiment, spec } = run;
   if (spec.chain === undefined) return experiment.recover ?? shortestFinalOutageMs;
-  // A mempool acknowledges transactions during a halt, so the halt may have begun with the fault.
+  // A mempool acknowledges transactions during a halt, so the halt may have started as early as the fault.
   const starts = periods.filter(({ toMs }) => toMs >= lastServedMs).map(({ fromMs }) => fromMs);
   const haltMs = times.faultsEndMs - Math.min(lastServedMs, ...starts);
   const recoverMs = experiment.recover ?? Math.max(shortestFinalOutageMs, spec.chain.settleMs);
@@ -92,7 +104,10 @@ function violated(
   return { metrics: {}, violations: [{ kind: "no-recovery", text, cause: text, atMs }], coverage };
 }
 
-/** Returns a doubt if the machine or the cluster may have caused the outage. A violation would override the checks that report this. */
+/**
+ * Returns a reason to treat the outage as inconclusive if the machine or the cluster may have caused it. Reporting a
+ * violation instead would override the validity checks that detect such problems.
+ */
 function otherCause(run: MeasuredRun, outage: string, fromMs: number, toMs: number): Doubt | undefined {
   if (wasShortOfCpu(run, fromMs, toMs, haltingStolenShare))
     return { text: `${outage}, but the machine was short of CPU.`, fix: fixes.quieter, machine: true };

@@ -1,24 +1,27 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { eachOperation } from "../../analysis/results/events.ts";
 
-/** How one operation fared before the first fault and after the last one. Times are milliseconds since 1970. */
+/** The results of one operation before the first fault and after the last fault. Times are in Unix milliseconds. */
 export interface Outage {
   readonly operation: string;
-  /** The share of requests that succeeded before the first fault, rounded down by counting one more failure. */
+  /** The success ratio before the first fault. One extra failure is counted to keep the estimate conservative. */
   readonly usualSuccess: number;
-  /** The last success before the last fault ended. */
+  /** The time of the last success before the last fault ended. */
   readonly lastServedMs: number;
-  /** The first success after the last fault ended, or Infinity. */
+  /** The time of the first success after the last fault ended, or infinity. */
   readonly servedAgainMs: number;
   /** The number of successes after the last fault ended. */
   readonly succeeded: number;
-  /** The number of requests that were due after the last fault and before `servedAgainMs`. */
+  /** The number of requests that were scheduled after the last fault and before `servedAgainMs`. */
   readonly unanswered: number;
-  /** Until when these requests waited or failed, within the load. */
+  /** The time until which those requests were pending or failing, capped at the end of the load. */
   readonly unansweredUntilMs: number;
 }
 
-/** When the first fault acted, the last one ended, and the load ended. A late start acts when its members start. */
+/**
+ * The times at which the first fault was injected, the last fault ended, and the load ended. A late-start fault counts
+ * as injected when its members start.
+ */
 export interface Times {
   readonly firstFaultMs: number;
   readonly faultsEndMs: number;

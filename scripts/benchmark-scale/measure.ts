@@ -6,13 +6,15 @@ export interface Usage {
   readonly seconds: number;
   /** Includes child processes. */
   readonly cpuSeconds: number;
-  /** The CPU use in the busiest two seconds after the first two. */
+  /** The CPU usage in the busiest two-second interval, excluding the first interval. */
   readonly peakCores: number;
   /** The peak resident memory of the process itself. */
   readonly mebibytes: number;
 }
 
-/** Starts Node.js. `usage` resolves when the process has ended, and rejects with its output if it failed. */
+/**
+ * Starts a Node.js process. `usage` resolves when the process exits, or rejects with the process's output if it fails.
+ */
 export function measured(args: readonly string[], env: NodeJS.ProcessEnv = {}) {
   const beganMs = performance.now();
   const child = spawn(process.execPath, ["--import", join(import.meta.dirname, "preload.ts"), ...args], {

@@ -1,4 +1,7 @@
-/** Loaded into each measured process. It reports the process's use of resources, and resolves the name of the simulated agents. */
+/**
+ * This module is preloaded into each measured process. It reports the process's resource usage, and stubs DNS lookups
+ * to return the simulated agents.
+ */
 import dns from "node:dns/promises";
 import { readFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
@@ -10,7 +13,7 @@ if (agents !== undefined) {
 }
 
 const cpuSeconds = (): number => {
-  // The fields 14 to 17 are the user and system time of the process and of its children, in hundredths of a second.
+  // Fields 14 to 17 are the user and system times of the process and its children, in hundredths of a second.
   const fields = readFileSync("/proc/self/stat", "utf8")
     .replace(/^.*\) /, "")
     .split(" ")
@@ -18,7 +21,7 @@ const cpuSeconds = (): number => {
   return fields.reduce((sum, ticks) => sum + Number(ticks), 0) / 100;
 };
 
-// The first interval is left out: Node.js loads the program in it, on several threads.
+// The first interval is skipped because Node.js loads the program on several threads during it.
 let before: { readonly atMs: number; readonly cpuSeconds: number } | undefined;
 let peakCores = 0;
 setInterval(() => {

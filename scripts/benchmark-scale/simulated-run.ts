@@ -64,13 +64,13 @@ export async function simulateRun(
     NODE_NAME: "node-0",
   });
   const over = new AbortController();
-  // The command polls the status at this rate, which is part of the conductor's work.
+  // The CLI polls the status at this rate, so the polling is part of the conductor's load.
   const follow = async () => {
     const headers = { [runTokenHeader]: files.token };
     for (let state = ""; state !== "complete" && !over.signal.aborted; await delay(500)) {
       const answer = await fetch(`${spec.conductorUrl}/v1/runs/${run}/status?brief`, { headers }).catch(
         () => undefined,
-      ); // it is starting
+      ); // The conductor may still be starting.
       if (answer?.ok) state = runStatusSchema.parse(await answer.json()).state;
     }
     conductor.stop();

@@ -14,13 +14,16 @@ export const validRuns = (runs: readonly Outcome[]): Outcome[] => runs.filter(({
 
 const failedRuns = (runs: readonly Outcome[]): Outcome[] => runs.filter(({ verdict }) => verdict === "fail");
 
-/** True if the faulty side failed in at least 4 of 5 valid runs and the fixed side in none. */
+/** Returns true if the faulty variant failed in at least 80 % of its valid runs and the fixed variant never failed. */
 export function isReproduced({ faulty, fixed }: Pick<Row, "faulty" | "fixed">, runs: number): boolean {
   const isComplete = [faulty, fixed].every((side) => validRuns(side).length >= runs);
   return isComplete && failedRuns(faulty).length >= 0.8 * validRuns(faulty).length && failedRuns(fixed).length === 0;
 }
 
-/** Names the missed objectives and the violations, so that a run that failed for another reason than the bug stands out. */
+/**
+ * Summarizes the failures of one variant. It names the missed objectives and violations, so that a failure unrelated to
+ * the bug stands out.
+ */
 function sideText(runs: readonly Outcome[]): string {
   const failed = failedRuns(runs);
   const valid = validRuns(runs);
@@ -30,7 +33,7 @@ function sideText(runs: readonly Outcome[]): string {
   return `${failed.length} of ${valid.length}${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`;
 }
 
-/** Lists each finding with the time of its first run, including deployments. */
+/** Lists each finding with the time until it first occurred, including deployments. */
 function searchText(search: Row["search"]): string {
   if (search === undefined) return "not run";
   const { runs, found = [] } = search;

@@ -10,8 +10,8 @@ import { isStudy } from "../../schema/study/study.ts";
 import { type JsonSchema, type Variation, variationsOf, vary } from "./variations.ts";
 
 /**
- * Asks the code of a checkout what it offers, and prints that as JSON. It runs in a process of its own, since two
- * versions of the same modules cannot be told apart in one:
+ * Inspects the interface of a checkout and prints it as JSON. It runs as a separate process, because two versions of
+ * the same modules cannot be kept apart in one process:
  *
  *     node scripts/release/ask-checkout.ts <folder> commands|summary|accepted
  */
@@ -23,7 +23,7 @@ async function module(path: string, earlierPath = path) {
   return await import(pathToFileURL(join(root, existsSync(join(root, path)) ? path : earlierPath)).href);
 }
 
-/** A command as it can be called: its arguments, and its options with all their names. */
+/** The interface of a CLI command: its arguments, its options with all their aliases, and its subcommands. */
 interface Described {
   readonly arguments: readonly string[];
   readonly options: readonly string[];
@@ -41,14 +41,14 @@ const argumentText = (argument: Argument): string => {
   return argument.required ? `<${name}>` : `[${name}]`;
 };
 
-/** All commands, each loaded as if it were called. */
+/** Loads and describes all CLI commands. */
 async function commands(): Promise<Described> {
   const { loadVerb, verbNames } = await module("cli/command-list.ts", "cli/verbs.ts");
   const loaded = await Promise.all(verbNames.map(async (name: string) => [name, describe(await loadVerb(name))]));
   return { arguments: [], options: ["-V, --version"], commands: Object.fromEntries(loaded) };
 }
 
-/** Changes of the examples that are valid experiments, by example. */
+/** Returns, for each example, the variations that are valid experiments. */
 async function accepted(): Promise<Record<string, Variation[]>> {
   const { loadExperiment } = await module("schema/load.ts");
   const scratch = await mkdtemp(join(tmpdir(), "orrery-accepted-"));
@@ -78,7 +78,7 @@ async function accepted(): Promise<Record<string, Variation[]>> {
   return found;
 }
 
-/** Paths of all fields that a run's summary.json may have. */
+/** Returns the paths of all fields that a run's summary.json may have. */
 async function summary(): Promise<string[]> {
   const { summarySchema } = await module("schema/results/summary.ts", "schema/summary.ts");
   const schema = z.toJSONSchema(summarySchema, { io: "input", unrepresentable: "any" });
@@ -87,7 +87,8 @@ async function summary(): Promise<string[]> {
 
 function fieldsOf(schema: JsonSchema, path: string): string[] {
   const { propertyNames, items, additionalProperties: others, oneOf = [], anyOf = [] } = schema;
-  const listed = (propertyNames?.enum ?? []).map((name) => [String(name), {}] as const); // of values that are all alike
+  // These are the allowed keys of a record, whose values all have the same type.
+  const listed = (propertyNames?.enum ?? []).map((name) => [String(name), {}] as const);
   return [
     ...[...Object.entries(schema.properties ?? {}), ...listed].flatMap(([key, field]) => [
       `${path}.${key}`,
@@ -99,12 +100,13 @@ function fieldsOf(schema: JsonSchema, path: string): string[] {
   ];
 }
 
-/** Variations of the fields that experiments with the same system have. */
+/** Returns the variations of all fields in the schema of the example's system. */
 async function variationsFor(example: unknown): Promise<Variation[]> {
   const { experimentSchemas } = await module("schema/experiment.ts");
   const { system } = z.object({ network: z.object({ system: z.string() }) }).parse(example).network;
   const schema = z.toJSONSchema(experimentSchemas[system], { io: "input", unrepresentable: "any" });
-  const variations = new Map(variationsOf(schema as JsonSchema).map((one) => [JSON.stringify(one), one])); // branches share fields
+  // Remove duplicates, because union branches share fields.
+  const variations = new Map(variationsOf(schema as JsonSchema).map((one) => [JSON.stringify(one), one]));
   return [...variations.values()];
 }
 
