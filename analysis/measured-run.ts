@@ -13,52 +13,55 @@ import type { OperationTotals } from "./metrics/merge-workers.ts";
 import type { MatchingLines } from "./results/log-lines.ts";
 import type { WorkerData } from "./results/read.ts";
 
-/** A run's specification and the conductor's record: enough to see that everybody took part. */
+/** A run's specification and the conductor's record, which suffice to verify that the run was executed as planned. */
 export interface Protocol {
   readonly spec: RunSpec;
   readonly conductor: ConductorResult;
 }
 
-/** A run whose every file is whole, as measured. */
+/** A run with intact result files, and the measurements derived from them. */
 export interface MeasuredRun extends Protocol {
   readonly folder: string;
   readonly experiment: Experiment;
   readonly objectives: readonly Objective[];
   readonly workers: readonly WorkerData[];
-  /** Series of Prometheus; null where it was not asked, or did not answer. */
+  /** The Prometheus series. Null if Prometheus was not queried or did not respond. */
   readonly observed: MetricsFile | null;
-  /** Lines of members that objectives count. */
+  /** The member log lines that match the log objectives. */
   readonly logged: readonly MatchingLines[];
   /** The first log lines in which a shell or a supervisor reports a crash. */
   readonly crashReports: readonly LogLine[];
-  /** ms since 1970 on the conductor's clock. */
+  /** The start of the run, in epoch milliseconds on the conductor's clock. */
   readonly startAtMs: number;
-  /** Start of the measure phase, the same way. */
+  /** The start of the measure phase, in epoch milliseconds on the conductor's clock. */
   readonly measureFromMs: number;
   readonly totals: ReadonlyMap<string, OperationTotals>;
-  /** By position in `conductor.faults`. */
+  /** The failover of each fault, in the order of `conductor.faults`. */
   readonly failovers: readonly RunFailover[];
-  /** By position in `conductor.faults`; null for one that never acted, or of which no end was seen. */
+  /**
+   * The effect of each fault, in the order of `conductor.faults`. Null if the fault was never injected or its end was
+   * not observed.
+   */
   readonly effects: readonly (FaultEffect | null)[];
-  /** Undefined where writes got through all along. */
+  /** The longest write halt, or undefined if there was none. */
   readonly halt: Halt | undefined;
 }
 
-/** A run with what its checks and objectives judge. */
+/** A measured run with the checker outcomes and metrics that validity checks and objectives evaluate. */
 export interface WholeRun extends MeasuredRun {
   readonly checked: readonly CheckerOutcome[];
-  /** Value by metric, in its unit; one without a value is absent. */
+  /** The value of each metric, in the metric's unit. Metrics without a value are absent. */
   readonly metrics: Readonly<Record<string, number>>;
-  /** Metrics without a value because it was worse than could be measured, such as a failover without end. */
+  /** The metrics that were too bad to be measured, such as a failover that never completed. */
   readonly unbounded: readonly string[];
-  /** Noise floor by metric, in its unit; see noise.ts. */
+  /** The noise floor of each metric, in the metric's unit. See metrics/noise.ts. */
   readonly noise: Readonly<Record<string, number>>;
 }
 
 /** The judgement of one checker, after the objectives and waivers of the experiment were applied. */
 export interface CheckerOutcome {
   readonly checker: Pick<BuiltInChecker, "name" | "title" | "check" | "metrics">;
-  /** Its `unknown` has a doubt for every unknown property, and none for a waived one. */
+  /** The checker's judgement. Its `unknown` list has an entry for every unknown property, except waived ones. */
   readonly judgement: BuiltInJudgement;
   readonly violations: readonly JudgedViolation[];
   readonly properties: readonly PropertyResult[];
@@ -67,6 +70,6 @@ export interface CheckerOutcome {
 export interface JudgedViolation extends Violation {
   readonly rule: BuiltInViolationKind;
   readonly property: string;
-  /** An objective allows the violation, or its property is waived. */
+  /** True if an objective allows the violation, or its property is waived. */
   readonly isAllowed: boolean;
 }

@@ -10,7 +10,10 @@ import { type Metrics, whyEmpty, whyNoRunValue } from "./metrics/run-metrics.ts"
 import { ownValue } from "./metrics/system-metrics.ts";
 import { formatMetric, formatRatio } from "./report/format.ts";
 
-/** Judges each objective; one without a value is not met, and says why. `run` is null when results are damaged. */
+/**
+ * Evaluates each objective. An objective without a value is not met, and its result gives the reason. `run` is null if
+ * the results are damaged.
+ */
 export function judgeObjectives(
   objectives: readonly Objective[],
   metrics: Metrics,
@@ -35,11 +38,14 @@ export function judgeObjectives(
   });
 }
 
-/** True if something was counted more often than its objective allows. A slow driver cannot cause that. */
+/** Returns true if a count exceeds the maximum of its objective. A slow driver cannot cause this. */
 export const isCountExceeded = ({ kind, value, max = Number.POSITIVE_INFINITY }: ObjectiveResult): boolean =>
   kind === "count" && value !== null && value > max;
 
-/** Two objectives may judge one expression, each by its own worst value. */
+/**
+ * Returns the value to compare with the bounds. Two objectives on the same PromQL expression each use their own worst
+ * value.
+ */
 function judgedValue(objective: Objective, metrics: Metrics, run: WholeRun | null): number | null {
   if (objective.promql === undefined || run === null) return metrics[objective.metric] ?? null;
   const value = worstValue(objective, run);

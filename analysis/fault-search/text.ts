@@ -5,10 +5,10 @@ import { ruledOutText, triedFaults, triedPairs } from "./coverage.ts";
 
 export const confidenceText = "Failure rates are ruled out with 95 % confidence; each run is one trial.";
 
-/** `lost-writes` becomes `Lost writes`. */
+/** Converts a kind of finding into a title. For example, `lost-writes` becomes `Lost writes`. */
 export const wordsOf = (what: string): string => (what.charAt(0).toUpperCase() + what.slice(1)).replaceAll("-", " ");
 
-/** The result of a search for faults in a sentence. */
+/** Summarizes the result of a fault search in one sentence. */
 export function searchLead(record: StudyRecord): string {
   const { found = [], runs } = record;
   const tried = triedFaults(record);
@@ -25,7 +25,7 @@ export function searchLead(record: StudyRecord): string {
   return `Nothing broke it: ${effort}.${unchecked.length === 0 ? "" : ` Not checked: ${unchecked.join(", ")}.`}${omitted}`;
 }
 
-/** Explains why a run without a finding is no evidence for the network. */
+/** Explains why a run without a finding does not show that the network survived. */
 export function inconclusiveText({ seen, against, objectives }: StudyRun): string {
   if (seen?.tells === true) return seen.faults.length === 0 ? "held without faults" : "no fault took effect";
   const missed = objectives.filter(({ met }) => !met).map(({ metric }) => `${metric} missed`);
@@ -33,10 +33,10 @@ export function inconclusiveText({ seen, against, objectives }: StudyRun): strin
   return `inconclusive (${[...against, ...missed, ...unchecked].join(", ") || "incomplete evidence"})`;
 }
 
-/** `in 7 of 8 runs` */
+/** Formats a reproduction rate, such as `in 7 of 8 runs`. */
 export const shareText = ({ broke, of }: Pick<Found, "broke" | "of">): string => `in ${broke} of ${plural(of, "run")}`;
 
-/** The findings of a search for faults as text for a terminal; without any, the faults that it tried. */
+/** Renders the findings of a fault search for a terminal. If there are none, lists the faults that were tried. */
 export function searchText(record: StudyRecord): string {
   const { found = [] } = record;
   const findings = found.flatMap((one) => [

@@ -14,7 +14,10 @@ const colors = {
   reads: "var(--line-2)",
 } as const;
 
-/** Members as rows over the time of a run: who led, who was hit, and the operations that prove what broke. */
+/**
+ * Draws the timeline of a run with one row per member. It shows the leaders, the faults, and the operations that prove
+ * a violation.
+ */
 export function timeline(summary: Summary, id: string): Html {
   const { started, phases, members, faults, checkers = [] } = summary;
   if (started === null || phases === null || members === undefined) return nothing;
@@ -79,7 +82,7 @@ export function timeline(summary: Summary, id: string): Html {
   });
 }
 
-/** The leaders over time. They are known around faults only. */
+/** Returns the periods in which each member was the leader. Leaders are recorded only before and after faults. */
 function leadersOf({ faults }: Summary, measureFromMs: number) {
   const seen = faults
     .flatMap(({ actedAtMs, leaderBefore, leaderAfter, leaderAfterAtMs }) => [

@@ -7,31 +7,34 @@ import { type Cut, type SentWrite, writesOfMajority } from "./partitioned-writes
 import { dueFrom, type Rows, rowsOf, sortedBy } from "./rows.ts";
 
 /**
- * Failover, from the client's side: how long after a fault acted until writes were served as before.
+ * The parameters for measuring failover as clients see it: the time from a fault until writes are served normally
+ * again.
  *
- * A write is *disturbed* when it failed or took longer than a threshold taken from the writes before the first fault.
- * Disturbed writes form *stretches*; a stretch ends when writes go undisturbed for `quietMs`. A fault may be followed by
- * several that set in within `onsetMs` of the act and before the next fault, since a busy machine delays writes too. The
- * fault's own is one in which writes failed or that never ended, before one in which they were only late; of several, it
- * is the longest. Failover runs from the act to the first acknowledgement of an undisturbed write that began
- * after the last disturbed one of that stretch. Not to the end of the last disturbed write: one caught by the fault may
- * hang in its client for as long as its time-out while new ones are long being served, and one held back and answered
- * in the end is followed by others answered at the same moment.
+ * A write is *disturbed* if it failed or exceeded a latency threshold, which is derived from the writes before the
+ * first fault. Consecutive disturbed writes form a *disturbance*, which ends after `quietMs` of undisturbed writes.
+ * Because a busy machine also delays writes, several disturbances may start within `onsetMs` of a fault and before the
+ * next fault. The longest one is attributed to the fault, with priority for those that have failed writes or never
+ * ended.
  *
- * Two rules keep a latency spike from being reported as an outage. A single late write is ignored if other writes were served on
- * time before it, after the fault, and while it waited. Late writes that follow `quietMs` of normal service and wait less than `quietMs` in total count with the time
- * that they waited, not with the time since the fault.
+ * Failover ends at the first acknowledgement of an undisturbed write that was scheduled after the last disturbed one.
+ * The completion of the last disturbed write is not used, because that write may hang until its timeout while newer
+ * writes are already being served.
+ *
+ * Two rules keep a latency spike from being reported as an outage. A single late write is ignored if other writes were
+ * served on time both between the fault and that write, and while it waited. Late writes that follow `quietMs` of
+ * normal service and wait less than `quietMs` in total count with their waiting time, not with the time since the
+ * fault.
  */
 export const failoverRules = {
-  /** Slower than this many times the p99 before the fault ... */
+  /** A write is disturbed if its latency exceeds this multiple of the p99 before the fault. */
   p99Factor: 10,
-  /** ... or than this many times the slowest write before the fault, whichever is less, is disturbed. */
+  /** Caps the threshold from `p99Factor` at this multiple of the slowest write before the fault. */
   slowestFactor: 2,
-  /** Undisturbed for this long, what comes next is another matter. */
+  /** A disturbance ends after writes have been undisturbed for this long. */
   quietMs: 1_000,
 } as const;
 
-/** A write as failover sees it; ms on one clock. */
+/** The fields of a write that are needed to measure failover. Both times are in milliseconds on the same clock. */
 export interface Write {
   readonly intendedMs: number;
   readonly completedMs: number;
@@ -40,21 +43,25 @@ export interface Write {
 
 export interface Failover {
   /**
-   * `none`: no write was disturbed. `recovered`: `failoverMs` says when. `not-recovered`: still disturbed when the
-   * measure phase ended. `unknown`: the fault never acted, or too few writes came before it.
+   * `none`: no write was disturbed. `recovered`: writes recovered after `failoverMs`. `not-recovered`: writes were
+   * still disturbed when the measure phase ended. `unknown`: the fault was never injected, or too few writes preceded
+   * it.
    */
   readonly state: "none" | "recovered" | "not-recovered" | "unknown";
   readonly failoverMs: number | null;
-  /** Writes slower than this count as disturbed, so shorter outages are not seen. Null when unknown. */
+  /** The latency above which a write counts as disturbed. Shorter outages are not detected. Null if unknown. */
   readonly thresholdMs: number | null;
-  /** Writes of the stretch that failed, and that were answered late. */
+  /** The number of failed writes in the disturbance. `delayed` counts those that succeeded late. */
   readonly failed: number;
   readonly delayed: number;
 }
 
-/** Failover of a fault in a run. */
+/** The failover of one fault in a run. */
 export interface RunFailover extends Failover {
-  /** The same over all writes, also those to members that a fault cut off from the majority; absent where none did. */
+  /**
+   * The failover over all writes, including those sent to members that were partitioned from the majority. Absent if
+   * there was no such partition.
+   */
   readonly clients?: Failover;
 }
 
@@ -66,22 +73,23 @@ export const unknownFailover: RunFailover = {
   delayed: 0,
 };
 
-/** A stretch of disturbed writes, and when the first undisturbed write after it was acknowledged. */
+/** A sequence of disturbed writes, and the time at which the first undisturbed write after it was acknowledged. */
 interface Stretch {
   readonly writes: readonly Write[];
   readonly wholeAtMs: number;
-  /** A write that was due after the act was served on time before this stretch started. */
+  /** True if a write that was scheduled after the fault was served on time before this disturbance started. */
   readonly followsService: boolean;
 }
 
 /**
- * Failover of one fault.
+ * Measures the failover of one fault.
  *
- * @param writes Ordered by intended time; those that were answered before the act may be left out.
- * @param actedAtMs When the fault acted.
- * @param nextActMs When the next fault acted; infinity when there is none. What sets in after it is not this fault's.
- * @param thresholdMs Latency above which a write counts as disturbed.
- * @param onsetMs Time after the act in which a disturbance has to start.
+ * @param writes The writes, ordered by scheduled time. Those that completed before the fault may be omitted.
+ * @param actedAtMs The time at which the fault was injected.
+ * @param nextActMs The time of the next fault, or Infinity if there is none. Later disturbances are not attributed to
+ * this fault.
+ * @param thresholdMs The latency above which a write counts as disturbed.
+ * @param onsetMs The time after the fault within which a disturbance must start.
  */
 export function failoverOf(
   writes: Iterable<Write>,
@@ -108,12 +116,18 @@ export function failoverOf(
 const isOutage = ({ writes, wholeAtMs }: Stretch): boolean =>
   !Number.isFinite(wholeAtMs) || writes.some(({ ok }) => !ok);
 
-/** True for a single late write between writes that were served on time: the network was serving while it waited. */
+/**
+ * Returns true for a single late write between writes that were served on time, because the network was serving while
+ * it waited.
+ */
 function isOutlier({ writes: [first, second], wholeAtMs, followsService }: Stretch): boolean {
   return followsService && first?.ok === true && second === undefined && wholeAtMs < first.completedMs;
 }
 
-/** Returns the time from the act to the end of a stretch, or only the waiting time if the stretch is a brief, separate spike. */
+/**
+ * Returns the time from the fault to the end of a disturbance, or only the waiting time if the disturbance is a brief,
+ * separate spike.
+ */
 function durationOf(stretch: Stretch, actedAtMs: number): number {
   const sinceActMs = Math.max(0, stretch.wholeAtMs - actedAtMs);
   const [first] = stretch.writes;
@@ -128,14 +142,19 @@ function durationOf(stretch: Stretch, actedAtMs: number): number {
   return waitedMs < failoverRules.quietMs ? waitedMs : sinceActMs;
 }
 
-/** Rounds what a difference of instants since 1970 leaves beyond µs. */
+/**
+ * Rounds milliseconds to microsecond precision, which removes the floating-point error of subtracting epoch timestamps.
+ */
 const toMicroseconds = (ms: number): number => Math.round(ms * 1000) / 1000;
 
 function lengthOf(stretch: Stretch): number {
   return stretch.wholeAtMs - (stretch.writes[0]?.intendedMs ?? 0);
 }
 
-/** Stretches of the writes that were answered after an instant, as far as they set in by another. */
+/**
+ * Finds the disturbances among the writes that completed after `afterMs`. Only those that start before
+ * `onsetDeadlineMs` are returned.
+ */
 function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number, thresholdMs: number): Stretch[] {
   const stretches: Stretch[] = [];
   let current: Write[] = [];
@@ -147,7 +166,7 @@ function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number
     const isOver =
       last !== undefined && Number.isFinite(wholeAtMs) && write.intendedMs - last.intendedMs > failoverRules.quietMs;
     const isLate = write.intendedMs >= setInByMs;
-    // A write is answered after it was due, so later ones cannot bring the end of the stretch forward.
+    // A write completes after its scheduled time, so later writes cannot make the disturbance end earlier.
     const isSettled = last === undefined || (isOver && write.intendedMs >= wholeAtMs);
     if (isLate && isSettled) break;
     const disturbed = !write.ok || write.completedMs - write.intendedMs > thresholdMs;
@@ -169,7 +188,10 @@ function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number
   return current.length === 0 ? stretches : [...stretches, { writes: current, wholeAtMs, followsService }];
 }
 
-/** Makes a function that leaves out writes which were answered long before an instant: a fault needs no pass over all. */
+/**
+ * Returns a function that skips the writes that must have completed before a given time. This avoids scanning all
+ * writes for each fault.
+ */
 export function openAt(writes: Rows<Write>): (atMs: number) => Rows<Write> {
   let longestMs = 0;
   for (const { intendedMs, completedMs } of writes) longestMs = Math.max(longestMs, completedMs - intendedMs);
@@ -177,8 +199,8 @@ export function openAt(writes: Rows<Write>): (atMs: number) => Rows<Write> {
 }
 
 /**
- * Latency above which a write counts as disturbed, from the acknowledged writes between two instants; undefined when
- * they are too few.
+ * Derives the latency above which a write counts as disturbed from the acknowledged writes in a period. Returns
+ * undefined if there are too few.
  */
 export function disturbanceThreshold(writes: Rows<Write>, fromMs: number, toMs: number): number | undefined {
   const usual = new Numbers();
@@ -195,10 +217,10 @@ export function disturbanceThreshold(writes: Rows<Write>, fromMs: number, toMs: 
   return Math.max(failoverNeeds.shortestMs, Math.min(p99Factor * p99, slowestFactor * slowest));
 }
 
-/** Every operation with one of these names, over workers and phases, in order of intended time. */
+/** Returns all operations with the given names from all workers and phases, ordered by scheduled time. */
 export function collectWrites(workers: readonly WorkerData[], operations: readonly string[]): Rows<SentWrite> {
   const logs = workers.map(({ events }) => events);
-  const found = new Numbers(); // row and log in one number
+  const found = new Numbers(); // Each number encodes both a row and the index of its event log.
   for (const [log, { rows, operation, operations: names }] of logs.entries()) {
     const isWanted = names.map((name) => operations.includes(name));
     for (let row = 0; row < rows; row += 1) if (isWanted[operation[row] ?? -1]) found.push(row * logs.length + log);
@@ -213,14 +235,15 @@ export function collectWrites(workers: readonly WorkerData[], operations: readon
 }
 
 /**
- * Failover of each fault, by its position in `faults`. What is usual is learnt in the second half of the time between the
- * start of the measure phase and the first fault, since a busy machine is slow at first; from the warm-up on when that is
- * too short.
+ * Measures the failover of each fault, in the order of `faults`. Normal latency is taken from the second half of the
+ * time between the start of the measure phase and the first fault, because a busy machine is slow at first. If that
+ * period has too few writes, all earlier writes are used, including the warm-up.
  *
- * @param writes Every write of the run, ordered by intended time.
- * @param cuts Times in which members were cut off: it is told from what the majority served then.
- * @param halt The longest halt of the run. If it starts during a fault that caused no other disturbance, it is that fault's outage,
- *   however long after the act it starts.
+ * @param writes Every write of the run, ordered by scheduled time.
+ * @param cuts The periods in which members were partitioned from the majority. During these, only writes to the
+ * majority count.
+ * @param halt The longest halt of the run. If it starts during a fault that caused no other disturbance, it counts as
+ * that fault's outage, however late it starts.
  */
 export function failovers(
   writes: Rows<SentWrite>,

@@ -9,13 +9,14 @@ import { type Halt, waitsOf } from "./halt.ts";
 import { joined, longestGap, Numbers } from "./numbers.ts";
 import type { Rows } from "./rows.ts";
 
-/** The network while a fault lasted, and after its end. */
+/** The behavior of the network during a fault and after its end. */
 export type FaultEffect = NonNullable<Summary["faults"][number]["meanwhile"]>;
 
 /**
- * Effect of each fault, by its position; null for one that never acted, or of which no end was seen.
+ * Measures the effect of each fault, in the order of `faults`. An entry is null if the fault was never injected or its
+ * end was not observed.
  *
- * @param writes Writes by which failover is judged, in order of intended time.
+ * @param writes The writes that failover is measured on, ordered by scheduled time.
  */
 export function faultEffects(
   faults: readonly FaultEvidence[],
@@ -26,7 +27,7 @@ export function faultEffects(
   const acts = faults.flatMap(({ actedAtMs }) => actedAtMs ?? []).sort((a, b) => a - b);
   const spans = faults.map((fault) => {
     const toMs = endOfFault(fault);
-    // A request is answered within milliseconds, and the change that it asks for follows.
+    // A request action returns within milliseconds, and the change that it triggers happens afterward.
     const afterMs = fault.answers === undefined ? 0 : failoverNeeds.onsetMs;
     return fault.actedAtMs === null || toMs === null ? null : { fromMs: fault.actedAtMs, toMs: toMs + afterMs };
   });
@@ -50,11 +51,11 @@ export function faultEffects(
   });
 }
 
-/** Operations from one beginning or end of a fault to the next. */
+/** The operations between two consecutive fault boundaries (a start or an end). */
 interface Period extends Stretch {
   due: number;
   failed: number;
-  /** Times of the first and the last success, and of all where a fault lasts. */
+  /** The time of the first success. `lastMs` is the last one, and `answered` has all of them if a fault is active. */
   firstMs: number;
   lastMs: number;
   readonly answered: Numbers | undefined;
@@ -89,7 +90,7 @@ function periodsOf(workers: readonly WorkerData[], faults: readonly Stretch[]): 
     const answered = isFaulty ? new Numbers() : undefined;
     return { fromMs, toMs: bounds[place] ?? latest, due: 0, failed: 0, firstMs: latest, lastMs: earliest, answered };
   });
-  let place = 0; // logs are nearly in order of time, so the period is this one or near it
+  let place = 0; // The logs are almost in chronological order, so each lookup starts at the previous position.
   const periodAt = (atMs: number): Period => {
     while (place < bounds.length && atMs >= (bounds[place] ?? latest)) place += 1;
     while (place > 0 && atMs < (bounds[place - 1] ?? earliest)) place -= 1;
@@ -109,6 +110,6 @@ function periodsOf(workers: readonly WorkerData[], faults: readonly Stretch[]): 
     else period.failed += 1;
     if (completedMs > endMs) endMs = completedMs;
   });
-  answeredAt(endMs); // where nothing succeeded any more, the gap lasts until the last was given up
+  answeredAt(endMs); // If no later operation succeeded, the gap lasts until the last operation failed.
   return periods;
 }

@@ -2,26 +2,30 @@ import type { Write } from "./failover.ts";
 import { longestGap, Numbers, nearestRank } from "./numbers.ts";
 import { type Rows, sortedBy } from "./rows.ts";
 
-/** A stretch in which no write got through though some were due; ms, `fromMs` on the clock of the writes. */
+/** A period in which writes were scheduled but none was acknowledged. `fromMs` uses the same clock as the writes. */
 export interface Halt {
   readonly fromMs: number;
   readonly forMs: number;
 }
 
 const haltRules = {
-  /** Shorter ones are hiccups, and what failover is about. */
+  /** The minimum duration of a halt. Shorter interruptions are covered by the failover metric. */
   leastMs: 5_000,
-  /** Some networks take writes in batches, as with blocks; there a halt is this many times the usual wait. */
+  /**
+   * A halt must also last this multiple of the typical wait, because some networks acknowledge writes in batches, such
+   * as blocks.
+   */
   usualFactor: 5,
-  /** This share of the writes waits for the usual time or less. A low share, so that other halts are not the usual. */
+  /** The quantile of the waits that is used as the typical wait. It is low, so that other halts do not affect it. */
   usualShare: 0.25,
-  /** Acknowledgements nearer to each other than this are of one batch. */
+  /** Acknowledgements that are closer together than this belong to the same batch. */
   batchMs: 100,
 } as const;
 
 /**
- * Lists, in order of time, the periods in which writes were due and none was acknowledged. A period starts with an acknowledgement, or
- * with the first write that was due after it. It ends with the next acknowledgement, or when the last write is given up.
+ * Lists, in chronological order, the periods in which writes were pending and none was acknowledged. A period starts
+ * with an acknowledgement, or with the first write that was scheduled after it. It ends with the next acknowledgement,
+ * or when the last write fails.
  */
 export function waitsOf(writes: Rows<Write>): Halt[] {
   const latestFirst = sortedBy(writes, ({ completedMs }) => -completedMs);
@@ -43,9 +47,9 @@ export function waitsOf(writes: Rows<Write>): Halt[] {
 }
 
 /**
- * Returns the longest of these periods, or undefined if it is too short to be a halt.
+ * Returns the longest period without an acknowledged write, or undefined if it is too short to be a halt.
  *
- * @param writes ordered by intended time
+ * @param writes The writes, ordered by scheduled time
  */
 export function longestHalt(writes: Rows<Write>): Halt | undefined {
   if (!hasPause(writes)) return undefined;
@@ -60,7 +64,10 @@ export function longestHalt(writes: Rows<Write>): Halt | undefined {
     : undefined;
 }
 
-/** False where writes were acknowledged too often for a halt. It keeps one time of each batch, which can only widen gaps. */
+/**
+ * Returns false if writes were acknowledged too often for a halt. This quick check keeps one timestamp per batch, which
+ * can only overestimate gaps.
+ */
 function hasPause(writes: Rows<Write>): boolean {
   const times = new Numbers();
   let lastMs = writes.at(0)?.intendedMs ?? 0;
@@ -77,7 +84,9 @@ function hasPause(writes: Rows<Write>): boolean {
   return longestGap(times.all) >= haltRules.leastMs;
 }
 
-/** The usual wait of writes outside the longest one; 0 where most are answered one by one. */
+/**
+ * Returns the typical wait of writes outside the longest gap. It is 0 if writes are mostly acknowledged individually.
+ */
 function usualMs(writes: Rows<Write>, waits: readonly Halt[], longest: Halt): number {
   let next = 0;
   const waited = new Numbers();
@@ -88,7 +97,7 @@ function usualMs(writes: Rows<Write>, waits: readonly Halt[], longest: Halt): nu
       wait = waits[next];
     }
     if (wait === undefined || wait.fromMs >= completedMs)
-      waited.push(0); // answered before that wait began
+      waited.push(0); // The write completed before that gap started.
     else if (wait !== longest) waited.push(wait.forMs);
   }
   return nearestRank(waited.all, haltRules.usualShare) ?? 0;

@@ -3,10 +3,10 @@ import { build, type Histogram } from "hdr-histogram-js";
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 
-/** Digits every histogram keeps: a reported percentile is at most 1/1024 above the exact one. */
+/** The precision of all histograms. A reported percentile is at most 1/1024 above the exact value. */
 export const significantDigits = 3;
 
-/** An empty histogram of µs that grows as needed. */
+/** Creates an empty, auto-resizing histogram of microseconds. */
 export function emptyHistogram(): Histogram {
   return build({
     bitBucketSize: 64,
@@ -18,10 +18,11 @@ export function emptyHistogram(): Histogram {
 }
 
 /**
- * Adds the recordings of a histogram of µs as a worker delivers it. An hour has tens of thousands of them, and the library
- * would first make room for 10 minutes in µs for each.
+ * Decodes a worker's compressed HdrHistogram of microseconds and adds its counts to `histogram`. The library's decoder
+ * is not used, because it allocates buckets for a 10-minute range each time, and a one-hour run has tens of thousands
+ * of histograms.
  *
- * @throws Error when the text is no histogram, or one of another resolution, which could not be merged exactly.
+ * @throws Error if the text is not a histogram, or has a different resolution and so cannot be merged exactly.
  */
 export function addEncoded(histogram: Histogram, encoded: string): void {
   const outer = Buffer.from(encoded, "base64");
@@ -50,24 +51,27 @@ export function addEncoded(histogram: Histogram, encoded: string): void {
       if (value > highest) throw new Error("it has values beyond its own range");
       histogram.recordValueWithCount(value, code / 2);
     }
-    index += code % 2 === 0 ? 1 : (code + 1) / 2; // an odd one stands for so many counts of 0
+    index += code % 2 === 0 ? 1 : (code + 1) / 2; // In ZigZag encoding, an odd code is a run of empty buckets.
   }
 }
 
-/** Of the format: cookie, length, offset, digits, lowest and highest value, and a factor. */
+/**
+ * The size of the HdrHistogram header: cookie, length, offset, digits, lowest value, highest value and conversion
+ * ratio.
+ */
 const headerBytes = 40;
 
-/** The histogram that a worker delivered; throws as {@link addEncoded}. */
+/** Decodes a worker's histogram. Throws in the same cases as {@link addEncoded}. */
 export const decodeHistogram = (encoded: string): Histogram => mergeHistograms([encoded]);
 
-/** One histogram with the recordings of all; exact, whatever worker or second they came from. */
+/** Merges encoded histograms from any workers or intervals, without loss of precision. */
 export function mergeHistograms(encoded: Iterable<string>): Histogram {
   const merged = emptyHistogram();
   for (const text of encoded) addEncoded(merged, text);
   return merged;
 }
 
-/** A value for each percentile that is reported. */
+/** Builds a record with one value for each reported percentile. */
 export const byPercentile = <Value>(at: (name: PercentileName) => Value): Record<PercentileName, Value> => {
   return { p50: at("p50"), p90: at("p90"), p95: at("p95"), p99: at("p99"), p999: at("p999"), max: at("max") };
 };
@@ -75,10 +79,11 @@ export const byPercentile = <Value>(at: (name: PercentileName) => Value): Record
 const msOf = (us: number): number => us / 1000;
 
 /**
- * Percentiles by nearest rank in ms, each the upper end of its bucket; null without any operation.
+ * Returns the nearest-rank percentiles in milliseconds, each as the upper bound of its bucket. Returns null if there
+ * were no operations.
  *
- * @param count All operations, where the histogram holds only those that succeeded. The others rank behind them, and a
- *   percentile that falls among them is infinite.
+ * @param count The total number of operations, if the histogram contains only the successful ones. Failed operations
+ * rank last, and a percentile that falls among them is infinite.
  */
 export function percentilesMs(
   histogram: Histogram,
@@ -96,20 +101,21 @@ export function percentilesMs(
   return byPercentile(at);
 }
 
-/** A point of a percentile curve: a share `1 - 1/odds` of operations took at most `ms`. */
+/** A point on a percentile curve: the fraction `1 - 1/odds` of all operations took at most `ms`. */
 export interface CurvePoint {
-  /** 1 for the fastest, 10 for p90, 100 for p99, and so on. */
+  /** The position on the curve: 1 for the fastest operation, 10 for p90, 100 for p99, and so on. */
   readonly odds: number;
   readonly ms: number;
 }
 
-/** Points of a percentile curve for each nine. */
+/** The number of curve points per factor of ten in `odds`, such as from p90 to p99. */
 const pointsPerDecade = 12;
 
 /**
- * The percentile curve down to the slowest operation that succeeded.
+ * Returns the percentile curve up to the slowest successful operation.
  *
- * @param count All operations, as for {@link percentilesMs}: the curve ends where the failed ones begin.
+ * @param count The total number of operations, as for {@link percentilesMs}. The curve ends where the failed operations
+ * start.
  */
 export function percentileCurve(histogram: Histogram, count = histogram.totalCount): CurvePoint[] {
   const succeeded = histogram.totalCount;

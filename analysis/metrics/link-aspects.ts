@@ -1,49 +1,52 @@
 import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links/links.ts";
 import { type LinkPeriod, type LinkReading, leastProbes } from "./links.ts";
 
-/** Largest distance of a link from what was asked for. */
+/** The maximum deviations of a measured link from its configured shape. */
 export const linkTolerances = {
-  /** The median of the delay: this, or this share of it, whichever is more. */
+  /** The tolerance of the median delay is this value or `delayShare` of the configured delay, whichever is larger. */
   delayMs: 2,
   delayShare: 0.03,
   jitterShare: 0.1,
-  /** A busy machine is that late with one packet in twenty, which looks like jitter. */
+  /** A busy machine delays one packet in twenty by this much, which looks like jitter. */
   latePacketsMs: 4,
   bandwidthShare: 0.1,
-  /** Shares of packets: this part of what was asked for, beside chance. */
+  /** The relative tolerance of packet ratios, such as loss, in addition to the sampling error. */
   shareOfShare: 0.1,
-  /** Losses and duplicates that a cluster's own network, or a busy agent, may have. */
+  /** The fraction of lost or duplicated packets that the cluster network or a busy agent may cause. */
   strayShare: 0.005,
   /**
-   * A share of packets is off when chance alone would make it so in one case of 100,000. A run has hundreds of such
-   * shares: a 99 % interval for each would find some fault with every good run.
+   * The significance level for packet ratios. A run has hundreds of such ratios, so a 99 % interval for each would flag
+   * almost every good run.
    */
   chance: 1e-5,
-  /** A bandwidth is measured once a second; after this time the lack of any value is no matter of chance. */
+  /** Bandwidth is measured once per second, so a missing value after this time is an error. */
   bandwidthKnownAfterMs: 5_000,
 } as const;
 
 interface Aspect {
-  /** Value asked for, 0 for nothing: ms, a share, bits per second. */
+  /** Returns the configured value in milliseconds, as a ratio or in bits per second. 0 means not configured. */
   readonly asked: (shape: LinkShape) => number;
-  /** In the same unit; null when unknown. */
+  /** Returns the measured value in the same unit, or null if it is unknown. */
   readonly measured: (reading: LinkReading) => number | null;
-  /** Links of which nobody asked it are looked at too. */
+  /** Whether links on which this aspect is not configured are also checked. */
   readonly isJudgedAtZero?: true;
   readonly judge: (readings: readonly LinkReading[], period: LinkPeriod) => Judgement;
-  /** Largest distance below what was asked for, in the same unit; absent for shares, where chance has its part. */
+  /**
+   * Returns the allowed deviation below the configured value, in the same unit. Absent for ratios, which use a
+   * statistical test.
+   */
   readonly tolerance?: (reading: LinkReading, period: LinkPeriod) => number;
 }
 
 interface Judgement {
   readonly off: readonly LinkReading[];
-  /** Together they are off, though none is by itself. */
+  /** True if the links are out of tolerance in aggregate, which is possible even if no individual link is. */
   readonly isOffTogether: boolean;
-  /** It is as asked for, and would not look so if nothing had been done. */
+  /** True if the measurements match the configuration and are distinguishable from an unshaped link. */
   readonly isProven: boolean;
 }
 
-/** Links of one period of which the same was asked, and how they did. */
+/** The result for the links that have the same configured value of one aspect in one period. */
 export interface Comparison extends Judgement {
   readonly aspect: LinkAspect;
   readonly asked: number;
@@ -51,7 +54,7 @@ export interface Comparison extends Judgement {
   readonly readings: readonly LinkReading[];
 }
 
-/** An aspect with a value of its own for each link, which has to lie in a range. */
+/** Defines an aspect that has one measured value per link, which must lie within a range. */
 const valued = (
   asked: Aspect["asked"],
   measured: Aspect["measured"],
@@ -75,9 +78,9 @@ const valued = (
 interface Range {
   readonly low: number;
   readonly high: number;
-  /** Value of a link of which nothing was asked. */
+  /** The value that an unshaped link would have. */
   readonly absent: number;
-  /** A value was to be had, so that there is something wrong without one. */
+  /** True if a measurement was expected, so that a missing value is an error. */
   readonly isDue?: boolean;
 }
 
@@ -86,7 +89,7 @@ interface Counted {
   readonly total: number;
 }
 
-/** An aspect that is a share of the packets. */
+/** Defines an aspect that is measured as a fraction of the packets. */
 const counted = (
   asked: Aspect["asked"],
   count: (reading: LinkReading) => Counted,
@@ -127,7 +130,7 @@ const lost = ({ link }: LinkReading): Counted => ({
   total: link.sent,
 });
 
-/** Highest share that is still as asked for. */
+/** Returns the highest packet ratio that is within the tolerance of a configured ratio. */
 const upTo = (share: number): number => share * (1 + linkTolerances.shareOfShare) + linkTolerances.strayShare;
 
 export const aspects: Readonly<Record<LinkAspect, Aspect>> = {
@@ -161,7 +164,8 @@ export const aspects: Readonly<Record<LinkAspect, Aspect>> = {
   reordering: counted(
     ({ reorder }) => reorder,
     heldBack,
-    // One packet in twenty is later than the p95; where that is as late as those held back, nobody can tell them apart.
+    // One packet in twenty is later than the p95. If the p95 is close to the reordering delay, these packets are
+    // indistinguishable from reordered ones.
     ({ asked, usualSpreadMs }) => ((usualSpreadMs ?? 0) < asked.reorderMs / 2 ? upTo(asked.reorder) + 0.05 : 1),
   ),
   bandwidth: valued(
@@ -176,7 +180,7 @@ export const aspects: Readonly<Record<LinkAspect, Aspect>> = {
   ),
 };
 
-/** Jitter of that size hides which packets were held back. */
+/** Counts the reordered packets. Returns no samples if the jitter is large enough to hide the reordering. */
 function heldBack({ asked, link }: LinkReading): Counted {
   const isHidden = asked.jitterMs > asked.reorderMs / 4;
   return isHidden
@@ -184,7 +188,10 @@ function heldBack({ asked, link }: LinkReading): Counted {
     : { count: Math.round((link.heldBack ?? 0) * link.received), total: link.received };
 }
 
-/** A full link drops packets; and what is under way when a run ends is not seen to arrive. */
+/**
+ * Returns the highest acceptable loss. A bandwidth-limited link may drop any amount, and packets in flight at the end
+ * of a run count as lost.
+ */
 function mostLost({ asked, lastedMs }: LinkReading): number {
   const underWay = (asked.delayMs + asked.jitterMs + asked.reorderMs) / Math.max(1, lastedMs);
   return asked.bitsPerSecond === null ? upTo(asked.loss) + underWay : 1;
@@ -198,18 +205,22 @@ function delayRange(reading: LinkReading, { wanderMs }: LinkPeriod): Range {
   return { low: delayMs - tolerance, high: delayMs + tolerance + heldBackMs + queueMs(bitsPerSecond), absent: 0 };
 }
 
-/** Packets wait for a narrow link: the agent's buffer holds 100 ms, or 45 kB where these take longer. */
+/**
+ * Returns the maximum queuing delay on a bandwidth-limited link. The agent's buffer holds 100 ms of traffic or 45 kB,
+ * whichever is more.
+ */
 const queueMs = (bitsPerSecond: number | null): number =>
   bitsPerSecond === null ? 0 : Math.max(100, (45_000 * 8 * 1_000) / bitsPerSecond);
 
-/** Distance of a median of these probes from the true one, more than which is no chance. */
+/** Returns the sampling error of the median delay of a link's probes. */
 function chanceOfMedian({ asked, link, spreadMs, lastedMs }: LinkReading): number {
   const drawn = (2 * (spreadMs ?? 0)) / Math.sqrt(Math.max(1, link.received));
-  // Jitter in order goes from end to end in 20 times its width on average; a part of such a way is left over.
+  // Order-preserving jitter takes about 20 times its width to traverse its range, so an incomplete traversal biases the
+  // median.
   return drawn + (asked.inOrder ? (20 * asked.jitterMs ** 2) / Math.max(1, lastedMs) : 0);
 }
 
-/** Distance from the p5 to the p95 that a jitter makes; no packet comes before it was sent. */
+/** Returns the expected distance from p5 to p95 for the configured jitter. Delays cannot be negative. */
 const spreadOf = ({ delayMs, jitterMs }: LinkShape): number =>
   delayMs + 0.9 * jitterMs - Math.max(0, delayMs - 0.9 * jitterMs);
 
@@ -230,7 +241,7 @@ function jitterRange(reading: LinkReading): Range {
   };
 }
 
-/** Compares the links of a period with what was asked of them, those with the same request together. */
+/** Compares the links of a period with their configuration, grouping links that have the same configured value. */
 export function compareLinks(period: LinkPeriod): Comparison[] {
   return linkAspects.flatMap((aspect) => {
     const { asked, isJudgedAtZero, judge, measured } = aspects[aspect];
@@ -249,8 +260,8 @@ export function compareLinks(period: LinkPeriod): Comparison[] {
 }
 
 /**
- * Chances of at most, and of at least, `count` of `total` when each happens with chance `share`. Exact: terms are summed
- * from the most likely count outwards, relative to it, so that nothing becomes too small to be held.
+ * Returns the binomial probabilities of at most and of at least `count` successes in `total` trials with the
+ * probability `share`. Terms are summed outward from the mode and relative to it, which avoids underflow.
  */
 export function binomialTails(
   count: number,

@@ -6,12 +6,12 @@ import { aspects, type Comparison, compareLinks } from "./link-aspects.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods } from "./links.ts";
 import { median } from "./numbers.ts";
 
-/** Something that was done to links: by a fault for a time, or by a profile for the whole run. */
+/** A change to links, either temporary by a fault or for the entire run by a profile. */
 export interface LinkChange {
-  /** Number of the fault; absent for a profile. */
+  /** The index of the fault. Absent for a profile. */
   readonly fault?: number;
   readonly shapes: readonly LinkShape[];
-  /** Absent: every link that was not to be left alone. */
+  /** The affected links. If absent, all shaped links are affected. */
   readonly links?: LinkSet | undefined;
 }
 
@@ -19,7 +19,10 @@ export const profileChange = ({ shapes }: LinkProfile): LinkChange => ({
   shapes: Object.values(shapes).flatMap((to) => Object.values(to)),
 });
 
-/** Compares what was asked of links with what probes saw of them. An aspect that a cut link hides is left out. */
+/**
+ * Compares the configured shape of links with the probe measurements. Aspects that cannot be measured because the link
+ * is cut are omitted.
+ */
 export function outcomesOf({ fault, shapes, links }: LinkChange, comparisons: readonly Comparison[]): LinkOutcome[] {
   const isOwn = ({ link }: LinkReading): boolean =>
     link.shape !== undefined && (links === undefined || links.has(link.from, link.to));
@@ -70,7 +73,10 @@ function outcomeOf(
 
 type RegionDelays = NonNullable<NonNullable<Summary["links"]>["profile"]>["delays"];
 
-/** Delays between the regions of a profile that have members; within a region only where it has two. */
+/**
+ * Returns the delays between the regions of a profile that have members. The delay within a region is included only if
+ * it has at least two members.
+ */
 function regionDelays({ regions, shapes }: LinkProfile, periods: readonly LinkPeriod[]): RegionDelays {
   const members = Object.values(regions);
   const found = new Map<string, number[]>();
@@ -91,7 +97,10 @@ function regionDelays({ regions, shapes }: LinkProfile, periods: readonly LinkPe
   );
 }
 
-/** A run's links as probes saw them: over all, and by position in `faults`. Null where no link was to be changed. */
+/**
+ * Summarizes the probe measurements of a run, both overall and per fault in the order of `faults`. Returns null if the
+ * run changes no links.
+ */
 export function linksSummary({ spec, conductor }: Protocol) {
   const { network, faults } = conductor;
   const { profile } = spec.linkAgents ?? {};
@@ -111,7 +120,7 @@ export function linksSummary({ spec, conductor }: Protocol) {
               name: profile.name,
               regions: profile.regions,
               measured: outcomesOf(profileChange(profile), alone),
-              // Probes that a killed pod did not get say nothing of delays.
+              // Probes that a killed pod did not receive do not affect delays, so no links are excluded.
               delays: regionDelays(profile, network === undefined ? [] : linkPeriods(network, [])),
             },
           }),

@@ -10,27 +10,31 @@ import {
 import { type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
 import { median } from "./numbers.ts";
 
-/** One link in one period, beside the same link while nothing was asked of it. */
+/** The measurements of one link in one period, compared with the same link when it was unshaped. */
 export interface LinkReading {
   readonly link: MeasuredLink;
-  /** The shape asked for; as the cluster made it where nothing was asked. */
+  /** The configured shape, or a neutral shape if the link was not changed. */
   readonly asked: LinkShape;
   readonly lastedMs: number;
-  /** Median delay beyond that of the undisturbed link, so that no clock difference is in it; null when one is unknown. */
+  /** The median delay minus that of the unshaped link, which cancels out clock offsets. Null if either is unknown. */
   readonly addedMs: number | null;
-  /** From the p5 to the p95 of the delay, now and undisturbed; null when unknown. */
+  /**
+   * The distance from p5 to p95 of the delay, or null if unknown. `usualSpreadMs` is the same for the unshaped link.
+   */
   readonly spreadMs: number | null;
   readonly usualSpreadMs: number | null;
 }
 
-/** A stretch of a run in which no link was changed. */
+/** A period of a run in which the link configuration stayed the same. */
 export interface LinkPeriod {
-  /** ms since 1970. */
+  /** The start of the period, in epoch milliseconds. */
   readonly fromAtMs: number;
   readonly toAtMs: number;
   readonly faults: readonly number[];
   readonly readings: readonly LinkReading[];
-  /** Links that were left alone are that much off their usual delay, at the median: the machine's part in all delays. */
+  /**
+   * The median deviation of unshaped links from their normal delay, which is the machine's contribution to all delays.
+   */
   readonly wanderMs: number;
   /** Pods whose probe counts are incomplete, and the number of links that `readings` omits for that reason. */
   readonly miscounted: { readonly pods: readonly string[]; readonly links: number };
@@ -38,17 +42,17 @@ export interface LinkPeriod {
 
 type Period = NetworkEvidence["periods"][number];
 
-/** Fewer probes say nothing of a delay. */
+/** The minimum number of probes for a meaningful delay measurement. */
 export const leastProbes = 20;
-/** By so much the medians of calm periods differ. */
+/** The normal variation of the median delay between periods in which the machine is not busy. */
 const stillCalmMs = 1;
 
-/** A link's name, to find it by. */
+/** Returns the lookup key of a link. */
 export const linkKey = ({ from, to }: Link): string => `${from} ${to}`;
 
 /**
- * Periods as probes saw them. Older results do not tell a pod from the one that took its place: links to pods that a fault
- * was replacing are left out there.
+ * Returns the probe measurements for each period. Older results do not distinguish a pod from its replacement, so they
+ * omit the links of pods that a fault was replacing.
  */
 export function linkPeriods(network: NetworkEvidence, faults: readonly FaultEvidence[]): LinkPeriod[] {
   const periods = network.periods.map((period) => {
@@ -67,7 +71,7 @@ export function linkPeriods(network: NetworkEvidence, faults: readonly FaultEvid
   });
 }
 
-/** A sender's last report can precede this many of its probes. */
+/** The number of probes that a pod may send after its agent's last report. */
 const unreportedProbes = 5;
 
 /**
@@ -79,13 +83,13 @@ function miscountedPods({ links }: Period): string[] {
   return [...new Set(senders)];
 }
 
-/** A member that a fault took from the others, and when it was back; null when that was not seen. */
+/** A member that a fault affected or isolated, and the time of its recovery (null if not observed). */
 export interface MemberHit {
   readonly pod: string;
   readonly backAtMs: number | null;
 }
 
-/** Members that a fault hit itself, or that it cut off from all others. */
+/** Returns the members that a fault affected directly or isolated from all others. */
 export function membersHit(fault: FaultEvidence, pods: readonly string[]): MemberHit[] {
   const links = linksOf(fault);
   const { members, shape, replicas, healedAtMs = null } = fault;
@@ -97,7 +101,7 @@ export function membersHit(fault: FaultEvidence, pods: readonly string[]): Membe
     .map((pod) => ({ pod, backAtMs: healedAtMs }));
 }
 
-/** Pods that were gone, or not yet back, at some time of a stretch. */
+/** Returns the pods that were deleted, or not yet ready again, at some point in a period. */
 export function podsReplaced(
   faults: readonly FaultEvidence[],
   { fromAtMs, toAtMs }: Pick<Period, "fromAtMs" | "toAtMs">,
@@ -111,8 +115,8 @@ export function podsReplaced(
 }
 
 /**
- * The same link in periods in which nothing was asked of it: the two nearest on each side, since clocks drift apart in a
- * long run, and this one where it is such a period.
+ * Returns the measurements of a link from periods in which it was unshaped. Because clocks drift in a long run, only
+ * the two nearest on each side are used, plus the current period if it qualifies.
  */
 function undisturbed(link: Link, periods: readonly Period[], index: number): MeasuredLink[] {
   const usual = periods.map(({ links }) =>
@@ -126,7 +130,10 @@ function undisturbed(link: Link, periods: readonly Period[], index: number): Mea
   ];
 }
 
-/** Periods in which a busy machine held up most packets are left out: their median is far above their fastest packets. */
+/**
+ * Returns the normal delay of a link. Periods in which a busy machine delayed most packets are excluded: their median
+ * is far above their p5.
+ */
 function usualDelayMs(delays: readonly NonNullable<MeasuredLink["delayMs"]>[]): number {
   const calmestMs = Math.min(...delays.map(({ p5, p50 }) => p50 - p5));
   return median(delays.flatMap(({ p5, p50 }) => (p50 - p5 <= calmestMs + stillCalmMs ? p50 : [])));

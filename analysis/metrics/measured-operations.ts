@@ -5,10 +5,10 @@ import { type Stretch, stretchesOf } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { eachOperation, type LoggedOperation } from "../results/events.ts";
 
-/** A percentile of the latency of an operation, of all writes, or of those that one member answered. */
+/** A latency percentile of one operation, of all writes, or of the requests that one member served. */
 export type LatencyMetric = Pick<Metric, "subject" | "member"> & { readonly percentile: PercentileName };
 
-/** Takes the name of a latency percentile apart; undefined for other metrics. */
+/** Parses the name of a latency percentile. Returns undefined for other metrics. */
 export function latencyMetric(
   name: string,
   { experiment }: Pick<MeasuredRun, "experiment">,
@@ -17,7 +17,7 @@ export function latencyMetric(
   return measure === "latency" && percentile !== undefined ? { subject, member, percentile } : undefined;
 }
 
-/** The stages of the load that have a name; ms since 1970. */
+/** Returns the time ranges of the load stages with the given name, in epoch milliseconds. */
 export function stagesCalled(name: string, { spec, startAtMs }: Pick<MeasuredRun, "spec" | "startAtMs">): Stretch[] {
   const { warmupMs: warmup, measureMs: measure } = spec.phases;
   return stretchesOf(name, spec.arrival.levels ?? [], { warmup, measure }).map(({ fromMs, toMs }) => ({
@@ -30,11 +30,11 @@ export const isWithin = (stretches: readonly Stretch[], atMs: number): boolean =
   stretches.some(({ fromMs, toMs }) => atMs >= fromMs && atMs < toMs);
 
 /**
- * Tells of every answered operation of the measure phase that a metric of an operation or of writes is computed from.
+ * Visits every completed operation of the measure phase that contributes to a metric.
  *
- * @param take Gets when it was due, ms since 1970, and its latency; infinite when it failed, so that it ranks behind all that
- *   did not.
- * @returns their number
+ * @param visit Receives the scheduled time in epoch milliseconds, and the latency. Failed operations have an infinite
+ * latency, so that they rank last.
+ * @returns The number of operations
  */
 export function measuredOperations(
   run: MeasuredRun,

@@ -2,16 +2,16 @@ import type { WholeRun } from "../measured-run.ts";
 import { eachOperation } from "../results/events.ts";
 import { joined, Numbers, nearestRank } from "./numbers.ts";
 
-/** Answers of one member in one stretch of time. */
+/** The responses of one member in one time bucket. */
 export interface MemberCell {
-  /** Answered, well or badly. */
+  /** The number of completed operations, including failed ones. */
   readonly count: number;
   readonly failed: number;
-  /** From the intended time, all answers; null where there was none. */
+  /** The p99 latency of all responses, measured from the scheduled time. Null if there were none. */
   readonly p99Ms: number | null;
 }
 
-/** One member over the whole run; `ordinal` -1 stands for operations that no member answered. */
+/** The statistics of one member for the entire run. Ordinal -1 stands for operations to which no member responded. */
 export interface MemberRow {
   readonly pod: string;
   readonly group: string;
@@ -20,13 +20,19 @@ export interface MemberRow {
   readonly failed: number;
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
-  /** One a column of the grid. */
+  /** One cell per column of the grid. */
   readonly cells: readonly MemberCell[];
 }
 
-/** Members by time, every operation counted once: at the member that answered last, when it did. */
+/**
+ * A grid of members by time. Each operation is counted once, at its completion time and at the member that responded
+ * last.
+ */
 export interface MemberGrid {
-  /** Start of the first column, ms after the measure phase began; negative in the warm-up. */
+  /**
+   * The start of the first column, in milliseconds since the start of the measure phase. It is negative during the
+   * warm-up.
+   */
   readonly fromMs: number;
   readonly widthMs: number;
   readonly columns: number;
@@ -37,9 +43,9 @@ const secondMs = 1000;
 const nobody = { pod: "no member", group: "", ordinal: -1 };
 
 /**
- * Rates and latency of each member from the event log. Percentiles are exact, by nearest rank.
+ * Computes the rates and latencies of each member from the event log. Percentiles are exact, by nearest rank.
  *
- * @param maxColumns Runs of more seconds than this are put together in stretches of several seconds.
+ * @param maxColumns The maximum number of columns. In longer runs, each column covers several seconds.
  */
 export function memberGrid(run: WholeRun, maxColumns = 90): MemberGrid {
   const { spec, startAtMs, workers } = run;
@@ -80,7 +86,7 @@ export function memberGrid(run: WholeRun, maxColumns = 90): MemberGrid {
   };
 }
 
-/** The time that a grid shows, ms after the measure phase began. */
+/** Returns the time range of a grid, in milliseconds since the start of the measure phase. */
 export const spanOf = ({ fromMs, columns, widthMs }: MemberGrid) => ({ fromMs, toMs: fromMs + columns * widthMs });
 
 const noAnswers = () => ({ latencies: new Numbers(), failed: 0 });

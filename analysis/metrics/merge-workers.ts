@@ -7,7 +7,7 @@ import type { Segment } from "../../schema/workload/schedule.ts";
 import type { WorkerData } from "../results/read.ts";
 import { mergeHistograms, percentilesMs } from "./histogram.ts";
 
-/** Counters of an operation over workers; of the measure phase. */
+/** The counters of one operation in the measure phase, summed over all workers. */
 export interface OperationTotals {
   readonly offered: number;
   readonly sent: number;
@@ -15,13 +15,16 @@ export interface OperationTotals {
   readonly failed: number;
   readonly dropped: number;
   readonly errorsByCode: Readonly<Record<string, number>>;
-  /** The largest group first; empty for older results. */
+  /** The failures by cause, the largest group first. Empty for older results. */
   readonly failures: readonly FailureGroup[];
-  /** All answers, and those that succeeded. */
+  /** The latency of all responses. `successLatency` covers only the successful ones. */
   readonly latency: Histogram;
   readonly successLatency: Histogram;
   readonly serviceTime: Histogram;
-  /** From the intended time to states that only this system has, by name; successes only. */
+  /**
+   * The times from the scheduled start to each system-specific state, by state name. Only successful operations are
+   * included.
+   */
   readonly times: Readonly<Record<string, Histogram>>;
 }
 
@@ -33,10 +36,10 @@ const sum = (values: Iterable<number>): number => {
   return total;
 };
 
-/** Answered badly: all error codes together. */
+/** Returns the number of failed requests of an operation, over all error codes. */
 export const failedOf = (operation: OperationResult): number => sum(Object.values(operation.errors));
 
-/** Totals of every operation any worker knows, in the order of first appearance. */
+/** Returns the totals of every operation that any worker reports, in order of first appearance. */
 export function operationTotals(workers: readonly WorkerData[]): Map<string, OperationTotals> {
   const names = new Set(workers.flatMap((worker) => Object.keys(worker.result.operations)));
   const totals = new Map<string, OperationTotals>();
@@ -66,15 +69,15 @@ export function operationTotals(workers: readonly WorkerData[]): Map<string, Ope
   return totals;
 }
 
-/** All workers and operations over one stretch of the run. */
+/** One point of the timeline, aggregated over all workers and operations. */
 export type TimePoint = Baseline["timeline"][number];
 
 type Interval = OperationResult["intervals"][number];
 const intervalMs = 1000;
 
 /**
- * Intervals of all workers as one time series. Runs of more than `maxPoints` seconds are put together in stretches of
- * several seconds, by merging histograms, so that each percentile stays one of all its operations.
+ * Merges the intervals of all workers into one time series. In runs longer than `maxPoints` seconds, each point covers
+ * several seconds. Their histograms are merged, so percentiles are never averaged.
  */
 export function timeline(
   workers: readonly Pick<WorkerData, "result">[],
@@ -89,7 +92,7 @@ export function timeline(
     .map(([bucket, parts]) => pointOf(parts, bucket * widthMs - warmupMs));
 }
 
-/** The same for each level of a load that changes over time; the whole seconds in it. */
+/** Returns one aggregated point for each stage of a varying load, computed from the full seconds within the stage. */
 export function byLevel(spec: RunSpec, workers: readonly WorkerData[]): (readonly [Segment, TimePoint])[] {
   const intervals = intervalsOf(workers);
   const { levels = [] } = spec.arrival;

@@ -6,25 +6,28 @@ import { latencyMetric, measuredOperations } from "./measured-operations.ts";
 import { Numbers, nearestRank } from "./numbers.ts";
 
 /**
- * The noise floor of a metric: how far its value in this run may lie from that of endless measuring under the same
- * conditions, by chance alone (95 %).
+ * The parameters for estimating the noise floor of a metric: the 95 % bound on how far its value in one run may
+ * randomly differ from its long-run value under the same conditions.
  *
- * The measure phase is cut into windows of equal length; next to each other, undisturbed by faults, they are A and A of
- * a test of the same against the same. From their differences comes the variance of one window (von Neumann's mean
- * square successive difference, The Annals of Mathematical Statistics 12, 1941, which a slow drift hardly touches), and
- * by batch means (Law, Simulation Modeling and Analysis, ch. 9) the standard error of the whole.
+ * The measure phase is split into windows of equal length. Adjacent windows without a fault act as an A/A test. Their
+ * differences give the variance of one window (von Neumann's mean square successive difference, The Annals of
+ * Mathematical Statistics 12, 1941), which is insensitive to slow drift. The method of batch means (Law, Simulation
+ * Modeling and Analysis, ch. 9) then gives the standard error of the entire run.
  */
 export const noiseRules = {
-  /** As many windows as possible, within these. */
+  /** The limits on the number of windows. As many windows as possible are used. */
   leastWindows: 6,
   mostWindows: 30,
-  /** A window must hold this many operations beyond the percentile that is taken of it. */
+  /** The minimum number of operations that a window must have above the percentile. */
   minBeyond: 2,
-  /** After a fault, and once writes are served again, this long still counts as disturbed. */
+  /** How long the network still counts as disturbed after writes have recovered from a fault. */
   settleMs: 1_000,
 } as const;
 
-/** Noise floors of every operation's latency, and of what else is judged, by metric; one with too little data is absent. */
+/**
+ * Estimates the noise floors of each operation's latency and of other latencies with objectives, by metric. Metrics
+ * with too little data are omitted.
+ */
 export function noiseFloors(run: MeasuredRun): Record<string, number> {
   const { spec, measureFromMs: fromMs, totals } = run;
   const disturbed = disturbances(run, fromMs + spec.phases.measureMs);
@@ -54,7 +57,7 @@ export function noiseFloors(run: MeasuredRun): Record<string, number> {
   return floors;
 }
 
-/** From each act until writes were served again and settled. */
+/** Returns the periods from each fault until writes had recovered and settled. */
 function disturbances({ conductor, failovers }: MeasuredRun, endMs: number): Stretch[] {
   return conductor.faults.flatMap(({ actedAtMs }, position) => {
     if (actedAtMs === null) {
@@ -66,7 +69,7 @@ function disturbances({ conductor, failovers }: MeasuredRun, endMs: number): Str
   });
 }
 
-/** Latencies by windows of equal length; null for one that was disturbed. */
+/** Splits the latencies into windows of equal length. A window that a fault disturbed is null. */
 function windowsOf(
   run: MeasuredRun,
   subject: Parameters<typeof measuredOperations>[1],
@@ -85,17 +88,20 @@ function windowsOf(
   });
 }
 
-/** A percentile of a window; null where it was disturbed, or so many operations failed. */
+/**
+ * Returns a percentile of a window, or null if the window was disturbed or the percentile falls among failed
+ * operations.
+ */
 function percentileOf(window: Float64Array | null, percentile: PercentileName): number | null {
   const value = window === null ? undefined : nearestRank(window, quantiles[percentile]);
   return value !== undefined && Number.isFinite(value) ? value : null;
 }
 
 /**
- * Half the width of the 95 % interval of the mean of all windows; null where fewer than {@link noiseRules} asks for are
- * undisturbed.
+ * Returns the half-width of the 95 % confidence interval of the mean of all windows. Returns null if there are fewer
+ * undisturbed windows than {@link noiseRules} requires.
  *
- * @param windows One value a window, in order of time; null where it was disturbed, or so many operations failed.
+ * @param windows One value per window in chronological order, or null if the window has no usable value.
  */
 export function floorOf(windows: readonly (number | null)[]): number | null {
   const known = windows.filter((value) => value !== null);
@@ -107,11 +113,14 @@ export function floorOf(windows: readonly (number | null)[]): number | null {
     return null;
   }
   const variance = squares.reduce((sum, square) => sum + square, 0) / (2 * squares.length);
-  // Differences of neighbours share windows: k of them know as much of a variance as some 2k/3 windows of their own.
+  // Successive differences are correlated, so k of them have only about 2k/3 degrees of freedom.
   return studentQuantile975((2 * squares.length) / 3) * Math.sqrt(variance / known.length);
 }
 
-/** The 97.5 % quantile of Student's t: Abramowitz and Stegun, Handbook of Mathematical Functions, 26.7.5. */
+/**
+ * Returns the 97.5 % quantile of Student's t distribution (Abramowitz and Stegun, Handbook of Mathematical Functions,
+ * 26.7.5).
+ */
 function studentQuantile975(freedom: number): number {
   const z = 1.959964;
   const first = (z ** 3 + z) / 4;

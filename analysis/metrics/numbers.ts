@@ -1,4 +1,4 @@
-/** Numbers by the million: a list takes more memory, and the garbage collector's time. */
+/** A growable Float64Array. For millions of numbers, it needs less memory and garbage collection than a plain array. */
 export class Numbers {
   #room = new Float64Array(16);
   #length = 0;
@@ -11,13 +11,13 @@ export class Numbers {
     this.#length += 1;
   }
 
-  /** Those that came so far, not a copy of them. */
+  /** A view of the values added so far, not a copy. */
   get all(): Float64Array {
     return this.#room.subarray(0, this.#length);
   }
 }
 
-/** All values of several lists. */
+/** Concatenates several arrays. */
 export function joined(lists: readonly Float64Array[]): Float64Array {
   const all = new Float64Array(lists.reduce((sum, { length }) => sum + length, 0));
   let from = 0;
@@ -28,12 +28,12 @@ export function joined(lists: readonly Float64Array[]): Float64Array {
   return all;
 }
 
-/** Values in rising order. */
+/** Returns a copy of the values in ascending order. */
 export const sorted = (values: ArrayLike<number>): Float64Array => new Float64Array(values).sort();
 
 /**
- * The smallest value that a share of all does not exceed; undefined of none. By Hoare's selection, which takes a tenth of
- * the time of sorting, and leaves the values in another order.
+ * Returns the nearest-rank quantile `share` of the values, or undefined if there are none. Uses quickselect, which is
+ * about ten times faster than sorting and reorders `values` in place.
  */
 export function nearestRank(values: Float64Array, share: number): number | undefined {
   const place = Math.ceil(values.length * share) - 1;
@@ -60,13 +60,13 @@ export function nearestRank(values: Float64Array, share: number): number | undef
   return values[place];
 }
 
-/** The longest distance between neighbours, which it sorts. */
+/** Sorts the values in place and returns the largest difference between adjacent ones. */
 export function longestGap(values: Float64Array): number {
   const inOrder = values.sort();
   return inOrder.reduce((longest, value, index) => Math.max(longest, value - (inOrder[index - 1] ?? value)), 0);
 }
 
-/** The middle value, or between the two in the middle; NaN of nothing. */
+/** Returns the median, or NaN for an empty list. */
 export function median(values: readonly number[]): number {
   const inOrder = sorted(values);
   const lower = inOrder[(inOrder.length - 1) >> 1] ?? Number.NaN;

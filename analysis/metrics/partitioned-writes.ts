@@ -8,21 +8,21 @@ export interface SentWrite {
   readonly intendedMs: number;
   readonly completedMs: number;
   readonly ok: boolean;
-  /** Ordinal of the member that was asked last. */
+  /** The ordinal of the member that received the last attempt. */
   readonly endpoint: number;
-  /** Members that were asked. */
+  /** The number of members that the write was sent to. */
   readonly attempts: number;
 }
 
-/** A time in which some members were cut off from the majority. */
+/** A period in which some members were partitioned from the majority. */
 export interface Cut {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Their ordinals. */
+  /** The ordinals of the partitioned members. */
   readonly members: ReadonlySet<number>;
 }
 
-/** Faults that left a majority of members connected, and cut others off from it. */
+/** Returns the partitions that left a majority of the members connected and separated the others from it. */
 export function cutsOf(
   faults: readonly FaultEvidence[],
   { endpoints, members = endpoints.length }: Pick<RunSpec, "endpoints" | "members">,
@@ -48,17 +48,18 @@ export function cutsOf(
   });
 }
 
-/** A write usually comes within this many times the mean distance, if users do not wait for each other's answers. */
+/** With open arrivals, the next write usually follows within this multiple of the mean interval. */
 const mostUsualGaps = 10;
 
 /**
- * Writes as users saw them who asked the majority only. Whoever asks a member that is cut off has to wait or fails, however well
- * the others serve.
+ * Returns the writes that show how the majority served during partitions. A write to a partitioned member waits or
+ * fails, however healthy the majority is.
  *
- * A write that may have been sent to such a member is left out if another one went to the majority alone soon after: that one
- * tells how the network served then. If none did, nobody knows, and the write counts when it was disturbed.
+ * A write that may have reached a partitioned member is omitted if another write went only to the majority soon
+ * afterward, because that write shows the state of the network. Otherwise the state is unknown, and the write is kept
+ * if it was disturbed.
  *
- * @param writes Every write of the run, ordered by intended time.
+ * @param writes Every write of the run, ordered by scheduled time.
  */
 export function writesOfMajority(writes: Rows<SentWrite>, cuts: readonly Cut[], thresholdMs: number): Rows<SentWrite> {
   const firstCutMs = Math.min(...cuts.map(({ fromMs }) => fromMs));
@@ -78,7 +79,7 @@ export function writesOfMajority(writes: Rows<SentWrite>, cuts: readonly Cut[], 
   return picked(writes, kept.all.reverse());
 }
 
-/** The mean distance of the writes that were answered before an instant. */
+/** Returns the mean interval between the writes that completed before `beforeMs`. */
 function usualGapMs(writes: Iterable<SentWrite>, beforeMs: number): number {
   const due = new Numbers();
   for (const { intendedMs, completedMs } of writes) {

@@ -3,7 +3,9 @@ import { declaredZones } from "../../schema/placement/declared-zones.ts";
 import type { MemberPlace } from "../../schema/placement/zones.ts";
 import type { RunData } from "../results/read.ts";
 
-/** A pod of the network with its place. `ordinal` is null for a pod that is not a member, such as a bootnode. */
+/**
+ * A pod of the network with its node and zone. `ordinal` is null for a pod that is not a member, such as a bootnode.
+ */
 export type PlacedRecord = PodRecord & MemberPlace & { readonly ordinal: number | null };
 
 /** Returns where each pod of a run was, including replaced pods. A declared zone takes precedence over the node's label. */

@@ -5,11 +5,11 @@ import { twinPods } from "../../schema/run/spec.ts";
 import type { MeasuredRun, Protocol } from "../measured-run.ts";
 import { plural } from "../report/format.ts";
 
-/** Returns the unexpected exits of all pods except twins, which are not judged. */
+/** Returns the unexpected exits of all pods except twins, which are not evaluated. */
 export const unexpectedExits = (run: Protocol): PodChange[] =>
   podChanges(run).filter(({ by, pod }) => by === "itself" && !twinPods(run.spec).includes(pod));
 
-/** A missed objective where a member ended by itself and no objective says how often it may. */
+/** Returns an implicit missed objective if a member crashed and the experiment has no objective on `restarts`. */
 export function unwantedRestarts(run: Pick<MeasuredRun, "spec" | "conductor" | "objectives">): ObjectiveResult[] {
   const [first, ...others] = unexpectedExits(run);
   if (first === undefined || run.objectives.some(({ metric }) => metric === "restarts")) return [];
@@ -18,7 +18,10 @@ export function unwantedRestarts(run: Pick<MeasuredRun, "spec" | "conductor" | "
   return [{ metric: "restarts", kind: "count", max: 0, value: others.length + 1, met: false, implied: true, reason }];
 }
 
-/** Images with those that the network's pods had during the run: the cluster is asked later, and may have others by then. */
+/**
+ * Returns the images of the environment, using the ones that the network's pods had during the run. The cluster is
+ * queried afterward, when its images may have changed.
+ */
 export function imagesDuring({ images }: Environment, { members }: ConductorResult): Environment["images"] {
   const own = (members?.pods ?? []).flatMap(({ containers }) => containers);
   const seen = new Map(own.map(({ name, image, digest }) => [`${name} ${digest ?? image}`, { name, image, digest }]));

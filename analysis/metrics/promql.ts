@@ -11,11 +11,11 @@ type Run = Pick<MeasuredRun, "spec" | "conductor" | "startAtMs" | "observed" | "
 /** Two scrapes that are farther apart than this have a missed one between them. */
 export const longestScrapeGapMs = 1.5 * evaluationMs;
 
-/** The time at which the last driver was done. */
+/** Returns the time at which the last driver finished. */
 export const endOfRun = ({ conductor, startAtMs }: Run): number =>
   Math.max(startAtMs, ...conductor.workers.flatMap(({ doneAtMs }) => doneAtMs ?? []));
 
-/** The time that an objective on an expression judges. */
+/** Returns the time ranges that a PromQL objective covers. */
 export function timeJudged({ stage, during }: Objective, run: Run): Stretch[] {
   const { warmupMs, measureMs } = run.spec.phases;
   const measureAtMs = run.startAtMs + warmupMs;
@@ -29,19 +29,21 @@ export const evaluationOf = ({ promql }: Objective, { observed }: Run): Evaluati
   observed?.evaluations?.find(({ expression }) => expression === promql);
 
 /**
- * A window of an objective, translated to evaluation times. An evaluation sees the latest scrape of each member, which is up
- * to one scrape interval old. `judged` and `closing` include both of their ends.
+ * A window of an objective, translated to evaluation times. An evaluation uses the latest scrape of each member, which
+ * is up to one scrape interval old. `judged` and `closing` include both of their ends.
  */
 export interface ScrapeWindow extends Stretch {
-  /** The evaluations that see scrapes from inside the window only. */
+  /** The evaluations that use only scrapes from inside the window. */
   readonly judged: Stretch;
-  /** The evaluations that see the first scrapes after the window, which show its last moments and some time after them. */
+  /**
+   * The evaluations that use the first scrapes after the window. They cover its last moments and some time after it.
+   */
   readonly closing: Stretch;
 }
 
 export function scrapeWindows(objective: Objective, run: Run, { inputs, stepMs }: Evaluation): ScrapeWindow[] {
   const members = inputs.flatMap((input) => input.members);
-  /** Returns the first evaluation time at which every member that answers has been scraped since an instant. */
+  /** Returns the first evaluation time at which every responsive member has been scraped since `edgeMs`. */
   const refreshedAfter = (edgeMs: number): number => {
     const firsts = members
       .flatMap(({ scrapes }) => scrapes.find((atMs) => atMs >= edgeMs) ?? [])
@@ -52,7 +54,7 @@ export function scrapeWindows(objective: Objective, run: Run, { inputs, stepMs }
   };
   return timeJudged(objective, run).map(({ fromMs, toMs }) => {
     const openedMs = refreshedAfter(fromMs);
-    // A window that is shorter than the scrape interval is judged by the first scrapes after its start.
+    // A window that is shorter than the scrape interval is evaluated on the first scrapes after its start.
     const judged = { fromMs: openedMs, toMs: Math.max(openedMs, toMs) };
     return { fromMs, toMs, judged, closing: { fromMs: judged.toMs + 1, toMs: refreshedAfter(toMs + 1) } };
   });
@@ -63,19 +65,22 @@ export const isBetween = ({ fromMs, toMs }: Stretch, atMs: number): boolean => a
 export const violates = ({ min, max }: Objective, value: number): boolean =>
   (min !== undefined && value < min) || (max !== undefined && value > max);
 
-/** NaN proves nothing, and neither does an infinite value on the allowed side, which comes from a division by zero. */
+/**
+ * Returns false for NaN, and for an infinite value within the bounds, which comes from a division by zero. Neither is
+ * evidence.
+ */
 export const isUsable = (objective: Objective, value: number): boolean =>
   Number.isFinite(value) || violates(objective, value);
 
-/** The usable values of all series at some evaluation times. */
+/** Returns the usable values of all series within a range of evaluation times. */
 export const valuesBetween = (objective: Objective, { series }: Evaluation, times: Stretch): number[] =>
   series
     .flatMap(({ points }) => points.filter(([atMs]) => isBetween(times, atMs)).map(([, value]) => numberOf(value)))
     .filter((value) => isUsable(objective, value));
 
 /**
- * True for an upper bound on counters that no member ever exported. Client libraries create a counter with its first event,
- * so it counts as 0, unless a similar name suggests a typing error.
+ * Returns true for an upper bound on counters that no member ever exported. Client libraries create a counter with its
+ * first event, so it counts as 0, unless a similar name suggests a typo.
  */
 export function isUnusedCounter({ promql = "", min }: Objective, { inputs }: Evaluation): boolean {
   const { countsEvents, handlesAbsence } = traitsOf(promql);
@@ -84,7 +89,7 @@ export function isUnusedCounter({ promql = "", min }: Objective, { inputs }: Eva
   return countsEvents && !handlesAbsence && min === undefined && inputs.length > 0 && inputs.every(isUnused);
 }
 
-/** The values that an objective on an expression judges, of all its series. */
+/** Returns the values, from all series, that a PromQL objective is evaluated on. */
 export function valuesJudged(objective: Objective, run: Run): number[] {
   const evaluation = evaluationOf(objective, run);
   if (evaluation === undefined) {
@@ -105,7 +110,7 @@ export function valuesJudged(objective: Objective, run: Run): number[] {
   });
 }
 
-/** The value that is farthest from what an objective allows; undefined without any. */
+/** Returns the worst value with respect to the bounds of an objective, or undefined if there are no values. */
 export function worstValue(objective: Objective, run: Run): number | undefined {
   const values = sorted(valuesJudged(objective, run));
   const lowest = values.at(0);
@@ -115,7 +120,7 @@ export function worstValue(objective: Objective, run: Run): number | undefined {
   return max === undefined || (lowest < min && highest <= max) ? lowest : highest;
 }
 
-/** The worst value by expression, for comparisons and queries. */
+/** Returns the worst value of each expression, for comparisons and queries. */
 export const expressionMetrics = (run: Run): Record<string, number> =>
   Object.fromEntries(
     run.objectives.flatMap((objective) => {
@@ -124,7 +129,7 @@ export const expressionMetrics = (run: Run): Record<string, number> =>
     }),
   );
 
-/** Members whose own metrics Prometheus never read, though it was to read some. */
+/** Returns the members whose application metrics Prometheus never scraped. Empty if no scraping was configured. */
 export function unreadMembers({ spec, observed }: Run): string[] {
   const read = seriesOf(membersRead, observed);
   const pods = new Set(

@@ -1,4 +1,7 @@
-/** A list of rows. An array is one; the lists made here create a row when it is asked for, so that millions take little memory. */
+/**
+ * A read-only list of rows, such as an array. The implementations in this file create each row on access, so millions
+ * of rows need little memory.
+ */
 export interface Rows<Row> extends Iterable<Row> {
   readonly length: number;
   at(place: number): Row | undefined;
@@ -14,14 +17,15 @@ export function rowsOf<Row>(length: number, make: (place: number) => Row | undef
   };
 }
 
-/** The rows at these places, in this order. */
+/** Returns the rows at the given indexes, in that order. */
 export const picked = <Row>(rows: Rows<Row>, places: ArrayLike<number>): Rows<Row> =>
   rowsOf(places.length, (place) => rows.at(places[place] ?? 0));
 
-/** Rows in rising order of a number; equal ones keep their order. */
+/** Returns the rows in ascending order of a numeric key. The sort is stable. */
 export function sortedBy<Row>(rows: Rows<Row>, numberOf: (row: Row) => number): Rows<Row> {
   const numbers = new Float64Array(rows.length);
-  const places = new Array<number>(rows.length); // only a plain array sorts faster when it is nearly in order, as logs are
+  // Unlike a typed array, a plain array sorts faster if it is almost in order, as logs are.
+  const places = new Array<number>(rows.length);
   for (let place = 0; place < rows.length; place += 1) {
     numbers[place] = numberOf(rows.at(place) as Row);
     places[place] = place;
@@ -30,7 +34,7 @@ export function sortedBy<Row>(rows: Rows<Row>, numberOf: (row: Row) => number): 
   return picked(rows, new Uint32Array(places));
 }
 
-/** Of rows in order of intended time, those that were due at an instant or later. */
+/** Returns the rows that were scheduled at or after `fromMs`. The rows must be ordered by scheduled time. */
 export function dueFrom<Row extends { readonly intendedMs: number }>(rows: Rows<Row>, fromMs: number): Rows<Row> {
   let first = 0;
   let end = rows.length;

@@ -10,10 +10,10 @@ import { expressionMetrics } from "./promql.ts";
 import { stageMetrics } from "./stages.ts";
 import { ownMetrics } from "./system-metrics.ts";
 
-/** Metrics by name, in the unit of their kind (ms, 1/s, ratio, count); one without a value is absent. */
+/** Metric values by name, in the unit of their kind (ms, 1/s, ratio or count). Metrics without a value are absent. */
 export type Metrics = Readonly<Record<string, number>>;
 
-/** The metrics that have a value, and the names of those that are infinite. */
+/** Splits metrics into those with a finite value and the names of those that are infinite. */
 export function boundedMetrics(found: Metrics): Pick<WholeRun, "metrics" | "unbounded"> {
   const entries = Object.entries(found);
   return {
@@ -23,13 +23,16 @@ export function boundedMetrics(found: Metrics): Pick<WholeRun, "metrics" | "unbo
 }
 
 interface RunMetric {
-  /** Its value, infinite where it was worse than could be measured; or the reason why it has none. */
+  /** Returns the value, Infinity if it was too bad to be measured, or a text that explains why there is no value. */
   readonly value: (run: MeasuredRun) => number | string;
-  /** The reason why the value proves nothing. */
+  /** Returns the reason why the value is not based on any data, if that is the case. */
   readonly whyEmpty?: (run: MeasuredRun) => string | undefined;
 }
 
-/** Metrics of the whole run by the names of schema/objectives/metrics.ts, but for ratios of operations, which {@link metricsOf} counts. */
+/**
+ * The run-level metrics, named as in schema/objectives/metrics.ts. The operation ratios are computed in
+ * {@link metricsOf} instead.
+ */
 const runMetrics: Readonly<Record<string, RunMetric>> = {
   restarts: {
     value: (run) =>
@@ -62,26 +65,27 @@ const runMetrics: Readonly<Record<string, RunMetric>> = {
 const runMetricOf = (name: string): RunMetric | undefined =>
   Object.hasOwn(runMetrics, name) ? runMetrics[name] : undefined;
 
-/** The reason why a metric of the whole run has no value; undefined for others. */
+/** Returns the reason why a run-level metric has no value, or undefined for other metrics. */
 export function whyNoRunValue(name: string, run: WholeRun): string | undefined {
   const value = runMetricOf(name)?.value(run) ?? explained(name, run);
   if (value === Number.POSITIVE_INFINITY) return "writes were still failing or slow when the measure phase ended";
   return typeof value === "string" ? value : undefined;
 }
 
-/** The reason why a metric has a value though nothing is behind it. */
+/** Returns the reason why the value of a metric is not based on any data, if that is the case. */
 export const whyEmpty = (name: string, run: WholeRun): string | undefined =>
   runMetricOf(name)?.whyEmpty?.(run) ?? explained(name, run);
 
-/** Asks the checker of a metric why the metric has no value, or why its value proves nothing. */
+/** Returns the explanation from a metric's checker of why the value is missing or not based on any data. */
 function explained(name: string, { checked, experiment }: WholeRun): string | undefined {
   const owner = parseMetric(name, systemOf(experiment.network))?.checker?.name;
   return checked.find(({ checker }) => checker.name === owner)?.judgement.explain?.(name);
 }
 
 /**
- * Every metric of schema/objectives/metrics.ts that this run measured; infinite where it was worse than could be measured. Failed
- * operations rank behind all others, so a latency percentile that falls among them is infinite.
+ * Computes every metric in schema/objectives/metrics.ts that the run has data for. A value is infinite if it was too
+ * bad to be measured. For example, failed operations rank last, so a latency percentile that falls among them is
+ * infinite.
  */
 export function metricsOf(run: MeasuredRun, checked: WholeRun["checked"]): Metrics {
   const { spec, totals, measureFromMs: fromMs } = run;
@@ -90,7 +94,7 @@ export function metricsOf(run: MeasuredRun, checked: WholeRun["checked"]): Metri
   const all = { offered: 0, succeeded: 0, achieved: 0 };
   for (const [name, operation] of totals) {
     const { offered, succeeded } = operation;
-    let achieved = 0; // in the measure phase, whenever they were due
+    let achieved = 0; // Counts successes that completed in the measure phase, regardless of when they were scheduled.
     const count = ({ ok, completedMs }: LoggedOperation): void => {
       if (ok && completedMs >= fromMs && completedMs < toMs) achieved += 1;
     };

@@ -8,7 +8,7 @@ import { endOfRun, isBetween } from "./promql.ts";
 type Input = Evaluation["inputs"][number];
 type Member = Input["members"][number];
 
-/** A time in which a member was down because of the experiment, or because its program crashed. */
+/** A period in which a member was down because of the experiment, or because its program crashed. */
 export interface Downtime extends Stretch {
   readonly pod: string;
   /** Target discovery lags, so Prometheus may drop the member until this time, even after it has scraped it again. */
@@ -20,7 +20,10 @@ const rediscoveryMs = 20_000;
 /** Kubelets refresh their statistics every 10 to 30 s. */
 const otherTargetsIntervalMs = 30_000;
 
-/** Lists the downtimes of all members. One lasts until the member is scraped again, but at most {@link rediscoveryMs} too long. */
+/**
+ * Lists the downtimes of all members. Each is extended until the member is scraped again, by at most
+ * {@link rediscoveryMs}.
+ */
 export function downtimes(run: MeasuredRun, { inputs }: Evaluation): Downtime[] {
   const { spec, conductor } = run;
   const never = Number.POSITIVE_INFINITY;
@@ -28,13 +31,13 @@ export function downtimes(run: MeasuredRun, { inputs }: Evaluation): Downtime[] 
     actedAtMs === null || !faultTraits[kind].isAway
       ? []
       : members.map(({ pod, goneAtMs, readyAtMs }, index) => {
-          // An upgrade replaces one member after the other.
+          // An upgrade replaces the members one at a time.
           const fromMs =
             faultTraits[kind].changes === "version" ? (members[index - 1]?.readyAtMs ?? actedAtMs) : actedAtMs;
           return { pod, fromMs: Math.min(fromMs, goneAtMs ?? never), toMs: readyAtMs ?? never };
         }),
   );
-  // A crash is judged by the objective on restarts.
+  // Crashes are evaluated by the objective on `restarts`.
   const crashes = podChanges(run).flatMap(({ pod, atMs, by }) =>
     by === "others" ? [] : { pod, fromMs: atMs, toMs: atMs },
   );
@@ -48,7 +51,7 @@ export function downtimes(run: MeasuredRun, { inputs }: Evaluation): Downtime[] 
   );
 }
 
-/** The times before a member joined and after it left. Added members are removed again when the run ends. */
+/** Returns the periods before a member joined and after it left. Added members are removed again when the run ends. */
 function timesOutsideNetwork(run: MeasuredRun, initial: number) {
   return run.spec.endpoints.flatMap(({ pod, ordinal }) => {
     const times: (Stretch & { pod: string })[] = [];
@@ -80,14 +83,17 @@ function missed(times: readonly number[], { fromMs, toMs }: Stretch, intervalMs:
   return due.filter((atMs) => atMs >= fromMs && atMs < toMs);
 }
 
-/** True if a pod, or any member when `pod` is undefined, was down at some point of a time span. */
+/** Returns true if a pod, or any member when `pod` is undefined, was down at some point in a time range. */
 export const wasDown = (down: readonly Downtime[], pod: string | undefined, { fromMs, toMs }: Stretch): boolean =>
   down.some((one) => (pod === undefined || one.pod === pod) && one.fromMs <= toMs && one.toMs >= fromMs);
 
-/** The scrapes of a member that failed or did not happen although it was up, including the first one after the window. */
+/**
+ * Returns the scrapes of a member that failed or did not happen although it was up, including the first one after the
+ * window.
+ */
 export function missedScrapes(member: Member, window: Stretch, down: readonly Downtime[]): number[] {
   const { pod, scrapes, failures, samples } = member;
-  // A failed scrape has a sample of `up`, so an expression on `up` lacks nothing.
+  // A failed scrape still produces a sample of `up`, so an expression on `up` has no gap.
   const isOfUp = failures.length > 0 && samples.includes(failures[0] ?? 0);
   const due = { fromMs: window.fromMs, toMs: window.toMs + evaluationMs };
   return missed(isOfUp ? samples : scrapes, due, evaluationMs).filter((atMs) => {
@@ -97,7 +103,10 @@ export function missedScrapes(member: Member, window: Stretch, down: readonly Do
   });
 }
 
-/** The gaps in the samples of other targets: for each member's pod, and for all other pods and nodes together. */
+/**
+ * Returns the gaps in the samples of other scrape targets: separately for each member's pod, and combined for all other
+ * pods and nodes.
+ */
 export function missedSamples({ others }: Input, window: Stretch, down: readonly Downtime[], run: MeasuredRun) {
   const pods = new Set(run.spec.endpoints.map(({ pod }) => pod));
   return [...Map.groupBy(others, ({ pod }) => (pods.has(pod) ? pod : undefined))].map(([pod, sources]) => {
@@ -109,13 +118,13 @@ export function missedSamples({ others }: Input, window: Stretch, down: readonly
   });
 }
 
-/** How a metric came and went in the successful scrapes of one member. */
+/** When a metric appeared and disappeared in the successful scrapes of one member. */
 export interface Presence {
-  /** Scrapes in the window without a number for the metric. */
+  /** The times of the scrapes in the window that had no numeric value for the metric. */
   readonly absent: number[];
-  /** Those at which it disappeared, without a restart. */
+  /** The times at which the metric disappeared without a restart of the member. */
   readonly stops: number[];
-  /** Scrapes in the window at which it appeared. */
+  /** The times in the window at which the metric appeared. */
   readonly starts: number[];
 }
 

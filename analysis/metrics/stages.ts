@@ -6,7 +6,10 @@ import type { MeasuredRun } from "../measured-run.ts";
 import { isWithin, measuredOperations, stagesCalled } from "./measured-operations.ts";
 import { Numbers, nearestRank } from "./numbers.ts";
 
-/** The metrics that objectives judge in some stages of the load; infinite where too many operations failed. */
+/**
+ * Computes the metrics of objectives that apply to specific load stages. A value is infinite if too many operations
+ * failed.
+ */
 export function stageMetrics(run: MeasuredRun): Record<string, number> {
   const system = systemOf(run.experiment.network);
   return Object.fromEntries(
@@ -34,7 +37,7 @@ function judgedValue(metric: Metric, run: MeasuredRun): number | undefined {
   const latencies = found.all;
   if (latencies.length === 0) return undefined;
   if (percentile !== undefined) return nearestRank(latencies, quantiles[percentile]);
-  // Nobody wrote down when those were due that were never sent, so all of them count.
+  // The scheduled times of dropped operations are not recorded, so all of them count against the stage.
   const dropped = [...run.totals.values()].reduce((sum, total) => sum + total.dropped, 0);
   return latencies.filter(Number.isFinite).length / (latencies.length + dropped);
 }

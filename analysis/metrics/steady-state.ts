@@ -2,40 +2,40 @@ import type { WholeRun } from "../measured-run.ts";
 import { eachOperation } from "../results/events.ts";
 import { Numbers, nearestRank } from "./numbers.ts";
 
-/** Rules for finding the steady part of a run. */
+/** The parameters for detecting the steady state of a run. */
 export const steadyRules = {
-  /** Bins that make a batch: the five of MSER-5. */
+  /** The number of bins per batch, which is five in MSER-5. */
   binsPerBatch: 5,
-  /** Operations a bin needs, so that its median says something. */
+  /** The minimum number of operations per bin for a meaningful median. */
   minPerBin: 8,
   leastBatches: 10,
   mostBatches: 60,
-  /** The beginning differs when its mean lies this many standard errors off the rest's ... */
+  /** The start counts as unsteady only if its mean differs from the rest by this many standard errors. */
   sigmas: 4,
-  /** ... and by this share of it. */
+  /** The start must also differ from the rest by this fraction of the steady-state mean. */
   minShift: 0.25,
 } as const;
 
-/** When a run had settled. */
+/** The result of the steady-state detection. */
 export interface Steadiness {
-  /** Into the measure phase: from here on the rest of what was looked at is steady; 0 when all of it is. */
+  /** The time into the measure phase from which latency is steady. 0 if it is steady from the start. */
   readonly settledMs: number;
-  /** Length of the part examined, from the start of the measure phase: until the first fault, or to the end. */
+  /** The duration of the examined period, from the start of the measure phase to the first fault or the end. */
   readonly lookedMs: number;
-  /** Mean of the median latencies before and after `settledMs`. */
+  /** The mean of the median latencies before `settledMs`. `afterMs` is the same for the time after it. */
   readonly beforeMs: number;
   readonly afterMs: number;
 }
 
 /**
- * Finds a beginning of the measure phase that is unlike the rest: the warm-up was too short. By MSER-5: medians of
- * latency in bins of time are put together in batches of five, and the beginning is cut where the standard error of
- * what remains is least (White, An effective truncation heuristic for bias reduction in simulation output, SIMULATION
- * 69, 1997; in batches of five: White, Cobb and Spratt, A comparison of five steady-state truncation heuristics, WSC
- * 2000). As that always cuts somewhere, a cut counts only when what it cuts off differs clearly and by enough to matter.
- * Only the time before the first fault is looked at; a fault unsettles a network on purpose.
+ * Detects an initial transient in the measure phase, which means that the warm-up was too short. Uses MSER-5: the
+ * median latencies of time bins are averaged in batches of five, and the series is truncated where the standard error
+ * of the rest is smallest (White, An effective truncation heuristic for bias reduction in simulation output, SIMULATION
+ * 69, 1997; White, Cobb and Spratt, A comparison of five steady-state truncation heuristics, WSC 2000). MSER always
+ * picks a truncation point, so it counts only if the difference is both significant and large. Only the time before the
+ * first fault is examined, because faults disturb the network on purpose.
  *
- * @returns null when too few operations came in that time to say.
+ * @returns Null if that time has too few operations.
  */
 export function steadiness(run: WholeRun): Steadiness | null {
   const { spec, measureFromMs: fromMs, conductor } = run;
@@ -65,8 +65,8 @@ export function steadiness(run: WholeRun): Steadiness | null {
 }
 
 /**
- * Cut of a series by MSER: the number of leading values without which the mean of the rest has the least standard
- * error, at most half of them.
+ * Returns the MSER truncation point: the number of leading values, at most half, whose removal minimizes the standard
+ * error of the mean.
  */
 export function mserCut(values: readonly number[]): number {
   let best = 0;
@@ -83,7 +83,10 @@ export function mserCut(values: readonly number[]): number {
   return best;
 }
 
-/** Tells of every operation due so soon in the measure phase: when, ms after its start, and its latency. Returns their number. */
+/**
+ * Calls `visit` with the relative scheduled time and the latency of each operation in the first `forMs` of the measure
+ * phase. Returns their number.
+ */
 function operationsWithin(
   { workers, measureFromMs }: WholeRun,
   forMs: number,
@@ -100,7 +103,10 @@ function operationsWithin(
   return count;
 }
 
-/** Mean of the medians of each batch's bins; an empty bin is left out, an empty batch takes the one before it. */
+/**
+ * Returns the mean of the bin medians of each batch. Empty bins are skipped, and an empty batch repeats the previous
+ * value.
+ */
 function batchMeans(run: WholeRun, lookedMs: number, count: number): number[] {
   const bins = Array.from({ length: count * steadyRules.binsPerBatch }, () => new Numbers());
   operationsWithin(run, lookedMs, (dueMs, latencyMs) => {

@@ -2,14 +2,14 @@ import type { Objective } from "../../schema/objectives/objectives.ts";
 import type { ObjectiveResult } from "../../schema/results/summary.ts";
 import { formatRatio } from "../report/format.ts";
 
-/** A run passes only when at least this share of each operation succeeds, unless an objective takes less. */
+/** The success ratio that each operation needs for a run to pass, unless an objective allows a lower one. */
 export const leastSuccessRatio = 0.5;
 
 /**
- * Operations of which most failed though no objective asks for that. An objective asks for it when it is on the success
- * ratio of the operation, or of the whole run, and takes less than {@link leastSuccessRatio}.
+ * Returns the operations that mostly failed without an objective that allows it. Such an objective is on the success
+ * ratio of the operation or of the entire run, and has a minimum below {@link leastSuccessRatio}.
  *
- * @param metrics Of the run; `<operation>.success_ratio` is looked at.
+ * @param metrics The metrics of the run, of which `<operation>.success_ratio` is used.
  */
 export function failingOperations(
   operations: Iterable<string>,
@@ -25,7 +25,7 @@ export function failingOperations(
   );
 }
 
-/** A missed objective for each failing operation, though nobody wrote one. */
+/** Returns an implicit missed objective for each failing operation. */
 export function failingResults(
   operations: readonly string[],
   metrics: Readonly<Record<string, number>>,

@@ -6,7 +6,7 @@ import type { MeasuredRun } from "../measured-run.ts";
 
 type Run = Pick<MeasuredRun, "spec" | "experiment" | "workers">;
 
-/** Values of the metrics that only this run's system has; those without a value are absent. */
+/** Returns the values of the system-specific metrics. Metrics without a value are absent. */
 export function ownMetrics(run: Run): Record<string, number> {
   const metrics = runMetricsOf(systemOf(run.experiment.network));
   const measured = run.workers.flatMap(({ result }) => Object.keys(result.own ?? {}));
@@ -15,7 +15,10 @@ export function ownMetrics(run: Run): Record<string, number> {
   return Object.fromEntries(values.filter((entry): entry is [string, number] => typeof entry[1] === "number"));
 }
 
-/** One such metric, merged over the workers, or the reason why it has no value; undefined when the system has no such one. */
+/**
+ * Returns a system-specific metric merged over all workers, or the reason why it has no value. Returns undefined if the
+ * system does not define the metric.
+ */
 export function ownValue(name: string, run: Run): number | string | undefined {
   const merge = parseMetric(name, systemOf(run.experiment.network))?.own?.merge;
   if (merge === undefined) return undefined;
@@ -38,18 +41,18 @@ export function ownValue(name: string, run: Run): number | string | undefined {
   }
 }
 
-/** False where no worker measured it, or there was no data to measure. */
+/** Returns false if no worker measured the metric, or there was no data to measure. */
 export const isMeasured = (name: string, run: Run): boolean =>
   measurementsOf(name, run).some((one) => !("of" in one) || one.of > 0);
 
 const valuesOf = (found: readonly Measurement[]): number[] =>
   found.flatMap((one) => ("value" in one ? [one.value] : []));
 
-/** Figures behind the value, for people. */
+/** Returns the connector's human-readable notes on a metric. */
 export const notesOf = (name: string, run: Run): string[] =>
   measurementsOf(name, run).flatMap((one) => ("note" in one && one.note !== undefined ? [one.note] : []));
 
-/** The connector's comparison with a raw sender; undefined where it made none. */
+/** Returns the connector's reference measurement with a raw sender, or undefined if there is none. */
 export const referenceOf = ({ workers }: Pick<Run, "workers">): Summary["reference"] =>
   workers
     .flatMap(({ result }) => Object.values(result.own ?? {}))

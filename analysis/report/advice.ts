@@ -4,10 +4,13 @@ import { isCountExceeded } from "../objectives.ts";
 import { lowerFirst } from "./format.ts";
 import { firstViolation, repeats } from "./requirements.ts";
 
-/** Kinds of metrics that the drivers time, and that a slow driver can therefore distort. */
+/** The kinds of metrics that depend on the drivers' timing, which a slow driver can distort. */
 const timedKinds: readonly ObjectiveResult["kind"][] = ["duration", "rate", "ratio"];
 
-/** For a failed run, says whether the machine may be the cause, or where to look next. Empty if there is nothing to say. */
+/**
+ * Returns advice for a failed run: whether the machine may be the cause, or what to inspect next. Empty if there is
+ * none.
+ */
 export function failureAdvice(summary: Summary): string {
   const { verdict, experiment, run, warnings, objectives, members } = summary;
   if (verdict !== "fail") return "";
@@ -28,7 +31,10 @@ export function failureAdvice(summary: Summary): string {
     : `The machine may be the cause: ${lowerFirst(busy.text)} Run it again on a less busy machine.`;
 }
 
-/** An implied objective has no row of its own. Its reason is longer than the violation only if an objective can allow the violation. */
+/**
+ * Returns a hint on which objectives would allow the violations. An implied objective's reason differs from the
+ * violation text only if an objective can allow that violation.
+ */
 function howToAllow({ objectives, properties = [] }: Summary): string {
   const metrics = objectives
     .filter((objective) => properties.some((one) => repeats(objective, one) && objective.reason !== one.text))
@@ -37,8 +43,8 @@ function howToAllow({ objectives, properties = [] }: Summary): string {
 }
 
 /**
- * Returns the reason that an invalid run should be fixed for first. The machine comes last, because the run would be invalid for
- * any other reason on an idle machine too.
+ * Returns the reason for an invalid run that should be fixed first. A busy machine has the lowest priority, because any
+ * other reason would also invalidate the run on an idle machine.
  */
 export function mainReason({ reasons, faults }: Summary): Reason | undefined {
   const isStopped = faults.some(({ kind, applied }) => faultTraits[kind].changes === "version" && !applied);

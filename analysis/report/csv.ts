@@ -1,7 +1,7 @@
-/** Text that a spreadsheet would take for a formula; `-5%` and `+20ms` are none. */
+/** Matches text that a spreadsheet would interpret as a formula. Values such as `-5%` and `+20ms` do not match. */
 const formula = /^(?:[=@\t\r]|[+-](?!$|\d+(?:\.\d+)?[a-z%/]*$))/i;
 
-/** A row of a CSV file (RFC 4180). Formulas get an apostrophe in front, by which spreadsheets tell texts. */
+/** Formats a CSV row (RFC 4180). Formulas are prefixed with an apostrophe, so that spreadsheets treat them as text. */
 export const csvRow = (values: readonly unknown[]): string => values.map(field).join(",");
 
 function field(value: unknown): string {

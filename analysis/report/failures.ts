@@ -1,7 +1,7 @@
 import type { Summary } from "../../schema/results/summary.ts";
 import { formatCount } from "./format.ts";
 
-/** One group of failures of an operation. Its texts come from the network, so renderers must escape them. */
+/** One group of failures of an operation. Its texts come from the network under test, so renderers must escape them. */
 interface FailureRow {
   readonly operation: string;
   readonly count: string;
@@ -9,7 +9,7 @@ interface FailureRow {
   readonly example?: string | undefined;
 }
 
-/** Explanations of the codes of requests that got no answer. */
+/** Explanations of the error codes for requests that received no response. */
 const explanations = new Map([
   ["timeout", "not completed within workload.timeout"],
   ["refused", "the member refused the request or the connection"],

@@ -6,7 +6,7 @@ import { formatCount, formatMs, placesText, plural } from "./format.ts";
 
 type Fault = Summary["faults"][number];
 
-/** With more faults, the table of faults is easier to read than sentences. */
+/** The maximum number of faults to describe in sentences. With more, the fault table is easier to read. */
 const mostStories = 10;
 
 /** Returns one sentence for each fault: what was done to the network, and how its writes were affected. */
@@ -24,7 +24,7 @@ function storyOf(fault: Fault, summary: Summary): string {
   ].join("; ");
 }
 
-/** `the leader was killed`, `8 links were cut` */
+/** Describes what a fault did, such as `the leader was killed` or `8 links were cut`. */
 function action(fault: Fault): string {
   const { members, target, kind, replicas, image, answers, forMs, leaderBefore } = fault;
   const role = target !== undefined && "role" in target ? target.role : "member";
@@ -44,7 +44,7 @@ function action(fault: Fault): string {
 const were = (count: number, noun: string, place = ""): string =>
   `${plural(count, noun)}${place} ${count === 1 ? "was" : "were"}`;
 
-/** Names a member with its role, unless the role says nothing. */
+/** Names a member with its role, unless the role is generic or unknown. */
 const memberText = ({ role, pod }: Fault["members"][number]): string =>
   role === "member" || role === "unknown" ? pod : `${role} ${pod}`;
 
@@ -59,7 +59,10 @@ function sampleText(fault: Fault): string {
   return probed > 0 && probed < (linksOf(fault)?.size ?? 0) ? ` (verified on a sample of ${probed})` : "";
 }
 
-/** Speaks only of writes and their acknowledgements: a network can acknowledge writes while it makes no progress. */
+/**
+ * Describes the effect on writes. It mentions only acknowledgements, because a network can acknowledge writes without
+ * making progress.
+ */
 function effect(fault: Fault): string[] {
   const { failover, failover_ms: failoverMs, meanwhile } = fault;
   if (failover.state === "none") return [undisturbed(fault)];
@@ -74,7 +77,10 @@ function effect(fault: Fault): string[] {
   return [`writes were ${what} ${formatMs(failoverMs)}${figures && ` (${figures})`}${atIsolatedMembers(fault)}`];
 }
 
-/** Failover covers only the start of a fault, so operations can fail during a fault that has no failover. */
+/**
+ * Describes a fault that caused no failover. Failover covers only the start of a fault, so operations may still have
+ * failed later.
+ */
 function undisturbed({ clients, meanwhile }: Fault): string {
   const text = "writes were still acknowledged";
   if (clients !== undefined && clients.state !== "none") return `${text}, except at members that were cut off`;

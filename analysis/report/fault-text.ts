@@ -21,8 +21,8 @@ export const aspectWords: Readonly<Record<LinkAspect, { noun: string; format: (v
 export const aspectText = (aspect: LinkAspect, value: number): string => aspectWords[aspect].format(value);
 
 /**
- * `delay 50 ms ±10 ms`, `loss 5 %`, `partition`, `reconfigure to 5 members`, `clock 5 min behind`, `disk, syncs fail`,
- * `upgrade to node:1.3`
+ * Returns a short label for a fault, such as `delay 50 ms ±10 ms`, `loss 5 %`, `partition`, `reconfigure to 5 members`,
+ * `clock 5 min behind` or `disk, syncs fail`.
  */
 export function faultText(
   fault: Pick<FaultEvidence, "kind" | "shape" | "replicas" | "image" | keyof typeof storedParameters>,
@@ -34,11 +34,11 @@ export function faultText(
   return faultTraits[kind].label?.(fault, { ms: formatMs, ratio: formatRatio }) ?? kind;
 }
 
-/** ` at height 20` for a fault that started at a block; otherwise empty. */
+/** Returns a suffix such as ` at height 20` for a fault that started at a block, and otherwise an empty string. */
 export const heightText = ({ height }: Pick<FaultEvidence, "height">): string =>
   height?.seen == null ? "" : ` at height ${height.seen}`;
 
-/** True if a leader was seen before the fault and a different one after it. */
+/** Returns true if a leader was observed before the fault and a different one after it. */
 export const hasNewLeader = ({
   leaderBefore,
   leaderAfter,
@@ -73,14 +73,14 @@ export function measuredText({ aspect, measured, probes, links }: LinkOutcome): 
   return isShare && links > 1 ? `${aspectText(aspect, measured.mean)}, by link ${range}` : range;
 }
 
-/** The tolerance that a link was judged by, in words. */
+/** Describes the tolerance that was applied to a link measurement. */
 export function toleranceText({ aspect, tolerance, probes }: LinkOutcome): string {
   if (aspect === "cut") return "no probe";
   if (tolerance !== null) return `±${aspectText(aspect, tolerance).replace("±", "")}`;
   return probes === 0 ? "" : `±${formatRatio(linkTolerances.shareOfShare)} plus sampling error`;
 }
 
-/** Whether a fault is proved: it was applied, and its links measured as requested. */
+/** Returns whether a fault is verified, which means that it was applied and that its links measured as configured. */
 export function proofOf({ applied, measured = [] }: Summary["faults"][number]): { isProved: boolean; text: string } {
   const isOff = measured.some(({ state }) => state === "off");
   const isBlind = measured.length > 0 && measured.every(({ probes }) => probes === 0);

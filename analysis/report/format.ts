@@ -5,7 +5,7 @@ import { isPlace, type Ordinals, placeText } from "../../schema/placement/zones.
 import type { Summary } from "../../schema/results/summary.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
 
-/** By their decimals: making one takes longer than all that is done with it in a page. */
+/** Caches number formats by decimal count, because creating one is much slower than using it. */
 const numberFormats = new Map<number, Intl.NumberFormat>();
 
 function rounded(value: number, digits: number): string {
@@ -15,7 +15,7 @@ function rounded(value: number, digits: number): string {
   return format.format(value);
 }
 
-/** Milliseconds with three significant digits and the unit that reads best: `4 µs`, `0.42 ms`, `1.04 s`, `2.5 min`. */
+/** Formats a duration with three significant digits and a suitable unit: `4 µs`, `0.42 ms`, `1.04 s`, `2.5 min`. */
 export function formatMs(ms: number): string {
   if (ms !== 0 && Math.abs(ms) < 0.01) {
     return `${rounded(ms * 1000, 2)} µs`;
@@ -26,32 +26,32 @@ export function formatMs(ms: number): string {
   return `${rounded(value, magnitude >= 100 ? 0 : magnitude >= 10 ? 1 : 2)} ${unit}`;
 }
 
-/** An instant or a time to a tenth of a second. */
+/** Formats a time, rounded to a tenth of a second. */
 export const formatTenths = (ms: number): string => formatMs(Math.round(ms / 100) * 100);
 
-/** Faults are counted from one wherever people read of them. */
+/** Returns the display name of a fault. Fault numbers start at 1 in all user-facing text. */
 export const faultName = ({ index, kind }: { readonly index: number; readonly kind: string }): string =>
   `fault ${index + 1} (${kind})`;
 
-/** `17 to 170 ms`, `0.5 ms to 2 s`; one value where both read the same. */
+/** Formats a range such as `17 to 170 ms` or `0.5 ms to 2 s`. Returns a single value if both ends are the same. */
 export function formatRange(low: string, high: string): string {
   const unit = / \D+$/.exec(low)?.[0] ?? "";
   if (low === high) return low;
   return `${unit !== "" && high.endsWith(unit) ? low.slice(0, -unit.length) : low} to ${high}`;
 }
 
-/** A text that begins with a capital letter. */
+/** Capitalizes the first letter of a text. */
 export const sentence = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 export const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
-/** A whole number with commas between thousands. */
+/** Formats an integer with thousands separators. */
 export const formatCount = (value: number): string => rounded(value, 0);
 
-/** Events per second with three significant digits. */
+/** Formats a rate per second with three significant digits. */
 export const formatRate = (value: number): string => `${rounded(value, value >= 100 ? 0 : value >= 10 ? 1 : 2)}/s`;
 
-/** A share in percent with at most so many decimals; never rounded up to 100 % or down to 0 %. */
+/** Formats a ratio as a percentage with at most `digits` decimals. It is never rounded up to 100 % or down to 0 %. */
 export function formatRatio(value: number, digits = 3): string {
   const least = 10 ** -digits;
   const percent = Number((value * 100).toFixed(digits));
@@ -64,7 +64,7 @@ export function formatRatio(value: number, digits = 3): string {
   return `${rounded(percent, digits)} %`;
 }
 
-/** Bits per second with three significant digits: `64 kbit/s`, `9.56 Mbit/s`. */
+/** Formats a bandwidth with three significant digits: `64 kbit/s`, `9.56 Mbit/s`. */
 export function formatBits(perSecond: number): string {
   const [value, unit] = perSecond < 1e6 ? [perSecond / 1e3, "kbit/s"] : [perSecond / 1e6, "Mbit/s"];
   return `${rounded(value, value >= 100 ? 0 : value >= 10 ? 1 : 2)} ${unit}`;
@@ -75,7 +75,7 @@ export function formatBytes(bytes: number): string {
   return `${rounded(value, value >= 100 || unit === "B" ? 0 : 1)} ${unit}`;
 }
 
-/** A metric's value in words, by its kind. */
+/** Formats a metric value according to its kind. */
 export function formatMetric(kind: MetricKind, value: number): string {
   switch (kind) {
     case "duration":
@@ -85,13 +85,13 @@ export function formatMetric(kind: MetricKind, value: number): string {
     case "rate":
       return formatRate(value);
     case "count":
-      return Number.isInteger(value) ? formatCount(value) : rounded(value, 1); // an average
+      return Number.isInteger(value) ? formatCount(value) : rounded(value, 1); // A fractional count is an average.
     case "value":
       return String(Number(value.toPrecision(4)));
   }
 }
 
-/** An objective's bounds in words: `at most 50 ms`. */
+/** Formats the bounds of an objective, such as `at most 50 ms`. */
 export function formatBounds(objective: {
   readonly kind: MetricKind;
   readonly min?: number | undefined;
@@ -106,7 +106,7 @@ export function formatBounds(objective: {
     .join(" and ");
 }
 
-/** A latency percentile as objectives judge it; "failed" where so many operations did that it falls among them. */
+/** Formats a latency percentile. Returns "failed" if the percentile falls among failed operations. */
 export function latencyText(
   { metrics }: Pick<Summary, "metrics">,
   subject: string,
@@ -116,15 +116,18 @@ export function latencyText(
   return ms === undefined ? "failed" : formatMs(ms);
 }
 
-/** `1 worker`, `2 workers`. */
+/** Formats a count with its noun, such as `1 worker` or `2 workers`. */
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${formatCount(count)} ${count === 1 ? one : many}`;
 
-/** Failover of a fault in words. */
+/** Formats the failover of a fault. */
 export const failoverText = ({ failover, failover_ms }: Summary["faults"][number]): string =>
   recoveryText(failover.state, failover_ms);
 
-/** Writes that clients saw fail or wait, and for how long where that was not the failover: `12 failed, 3 late, until +17.5 s` */
+/**
+ * Describes the writes that clients saw fail or wait, such as `12 failed, 3 late, until +17.5 s`. The end time is
+ * included only for runs with a partition.
+ */
 export function disturbedText({ failover, clients }: Summary["faults"][number]): string {
   const { state, failed, delayed } = clients ?? failover;
   if (state === "unknown") return "unknown";
@@ -133,11 +136,11 @@ export function disturbedText({ failover, clients }: Summary["faults"][number]):
   return `${counts}, until ${clients.ms === null ? "the end" : `+${formatMs(clients.ms)}`}`;
 }
 
-/** Longest time without a successful operation while a fault lasted. */
+/** Formats the longest time without a successful operation during a fault. */
 export const gapText = ({ meanwhile }: Summary["faults"][number]): string =>
   meanwhile?.gap_ms === undefined ? "unknown" : formatMs(meanwhile.gap_ms);
 
-/** Time until writes were served as before. */
+/** Formats the time until writes were served normally again. */
 export function recoveryText(state: Summary["faults"][number]["failover"]["state"], ms: number | null): string {
   switch (state) {
     case "none":
@@ -151,7 +154,7 @@ export function recoveryText(state: Summary["faults"][number]["failover"]["state
   }
 }
 
-/** Target of a fault. */
+/** Describes the target of a fault. */
 export function meantText({ target, choice }: Pick<FaultEvidence, "target" | "choice">): string {
   if (target !== undefined) {
     return endText(target);
@@ -159,7 +162,7 @@ export function meantText({ target, choice }: Pick<FaultEvidence, "target" | "ch
   return choice === undefined ? "" : `on ${choiceText(choice)}`;
 }
 
-/** The members that a fault hit, or those at the ends of the links it was on. */
+/** Names the members that a fault affected, or the members at the ends of the affected links. */
 export function hitText(fault: Summary["faults"][number]): string {
   const links = linksOf(fault);
   const pods = links?.pods ?? (fault.answers ?? fault.members).map(({ pod }) => pod);
@@ -176,7 +179,7 @@ const patternTexts: Readonly<Record<Extract<LinkChoice, string>, string>> = {
   ring: "all links but a ring",
 };
 
-/** Links as a user names them. */
+/** Describes a selection of links. */
 export function choiceText(choice: LinkChoice): string {
   if (typeof choice === "string") return patternTexts[choice];
   if ("isolate" in choice) return `links of ${endText(choice.isolate)}`;
@@ -198,11 +201,14 @@ const mostNamed = 10;
 const ordinalsText = ({ ordinals, place }: Ordinals): string =>
   place ?? (ordinals.length > mostNamed ? plural(ordinals.length, "member") : `ordinal ${ordinals.join(", ")}`);
 
-/** Names the nodes and zones that a fault selected its members by; empty if it selected them otherwise. */
+/** Names the nodes and zones by which a fault selected its members. Empty if it used another selector. */
 export function placesText({ target, choice }: Pick<FaultEvidence, "target" | "choice">): string {
   const ends = [target, ...(typeof choice === "object" ? Object.values(choice).flat() : [])];
   return ends.flatMap((end) => (typeof end === "object" && "place" in end ? (end.place ?? []) : [])).join(" and ");
 }
 
-/** Pages and terminals show each member of a network up to this size. They aggregate a larger one, and name its outliers. */
+/**
+ * The largest network for which reports list every member. For a larger one, they show aggregates and name the
+ * outliers.
+ */
 export const mostListed = 100;

@@ -2,20 +2,20 @@ import { allCheckers } from "../../checkers/index.ts";
 import type { Summary, Verdict } from "../../schema/results/summary.ts";
 import { formatMetric, formatMs, formatRate, formatRatio } from "./format.ts";
 
-/** A verdict as a headline, with a sign for those who do not see its colour. */
+/** The label of each verdict, with a symbol for readers who cannot distinguish its color. */
 export const headline: Readonly<Record<Verdict, { readonly sign: string; readonly word: string }>> = {
   pass: { sign: "✓", word: "Pass" },
   fail: { sign: "✕", word: "Fail" },
   invalid: { sign: "?", word: "Invalid" },
 };
 
-/** Experiment, system, target, time and run in one line. */
+/** Returns one line with the experiment, system, target, start time and run ID. */
 export function originOf({ experiment, system, target, started, run }: Summary): string {
   const when = started === null ? "never started" : `${started.slice(0, 16).replace("T", " ")} UTC`;
   return `${experiment} · ${system} on ${target} · ${when} · run ${run}`;
 }
 
-/** A number that readers look for first. */
+/** A headline number at the top of a report. */
 export interface KeyFigure {
   readonly name: string;
   /** Undefined for a percentile that falls among failed operations. */
@@ -25,14 +25,14 @@ export interface KeyFigure {
 
 export const figureText = ({ value, format }: KeyFigure): string => (value === undefined ? "failed" : format(value));
 
-/** The five or six numbers a reader looks for first; none when results are damaged. */
+/** Returns the five or six most important numbers of a run. Empty if the results are damaged. */
 export function keyFigures(
   { metrics, operations, properties = [] }: Pick<Summary, "metrics" | "operations" | "properties">,
   mostOperations = 2,
 ): KeyFigure[] {
   const all = Object.entries(operations);
   const { success_ratio, failover } = metrics;
-  // A checker that observed nothing counts 0 violations, which would read as evidence.
+  // A checker that observed nothing reports 0 violations, which would look like evidence.
   const isUnproved = (name: string): boolean => {
     const own = properties.filter(({ checker }) => checker === name);
     return own.length > 0 && own.every(({ state }) => state === "unknown" || state === "not-checked");

@@ -3,13 +3,19 @@ import { median } from "../../metrics/numbers.ts";
 import { type Chart, type Series, timeAxis } from "./line-chart.ts";
 import { type Course, type Happened, timeLayer } from "./time-series.ts";
 
-/** The block height of each member at a time after the start of the measure phase; null for a member that did not answer. */
+/**
+ * The block height of each member at a time after the start of the measure phase. A height is null if the member did
+ * not respond.
+ */
 export interface HeightSample {
   readonly atMs: number;
   readonly heights: readonly (number | null)[];
 }
 
-/** A larger network is drawn as its highest, median and lowest height. */
+/**
+ * The maximum number of members to draw individually. A larger network is drawn as its highest, median and lowest
+ * height.
+ */
 const mostLines = 8;
 
 /** Returns the chart of the members' heights over time, with the faults marked. */

@@ -1,41 +1,48 @@
 import { escapeHtml, type Html, html, nothing } from "../html/markup.ts";
 import { type Caption, drawing, type Key, legend } from "./svg.ts";
 
-/** A bar in a row; its ends are shares of the width. */
+/** A bar in a row. Its ends are fractions of the chart width. */
 export interface Bar {
   readonly from: number;
   readonly to: number;
   readonly color: string;
-  /** Draws a frame, over all other bars. */
+  /** Draws an outline on top of all other bars. */
   readonly isFrame?: true;
 }
 
 export interface Lane {
   readonly name: string;
-  /** Text behind the bars. */
+  /** The text to the right of the bars. */
   readonly value?: string;
-  /** Tooltip of the row. */
+  /** The tooltip of the row. */
   readonly hint: string;
   readonly bars: readonly Bar[];
 }
 
-/** Rows of bars over one axis. Names and values are text of the page, so that one drawing fits every screen. */
+/**
+ * Rows of bars on a shared axis. Names and values are HTML text outside the SVG, so that one drawing fits every screen
+ * size.
+ */
 export interface Lanes extends Caption {
   readonly keys?: readonly Key[];
   readonly rows: readonly Lane[];
-  /** Texts below the bars; `at` is a share of the width. */
+  /** The axis labels below the bars. `at` is a fraction of the width. */
   readonly ticks?: readonly { readonly at: number; readonly text: string }[];
-  /** Share of a row's height that bars have. @default 0.5 */
+  /**
+   * The height of the bars, as a fraction of the row height.
+   *
+   * @default 0.5
+   */
   readonly thickness?: number;
 }
 
 const width = 1_000;
-const rowHeight = 100; // units of the drawing, which is stretched to its place
+const rowHeight = 100; // These sizes are in SVG units. The drawing is stretched to fit its container.
 const narrowest = 3;
 
 export function lanes({ rows, keys = [], ticks = [], thickness = 0.5, ...caption }: Lanes): Html {
   const shownHeight = Math.min(24, Math.max(5, 420 / rows.length));
-  const named = Math.ceil(14 / shownHeight); // of many rows, only some names have room
+  const named = Math.ceil(14 / shownHeight); // If the rows are thin, only every nth row has space for a label.
   const texts = rows.flatMap(({ name, value }, row) =>
     row % named === 0
       ? html`<span style="grid-row:${row + 1}/span ${named}">${name}</span>${value === undefined ? nothing : html`<b style="grid-row:${row + 1}/span ${named}">${value}</b>`}`
@@ -55,7 +62,7 @@ ${texts}${ticks.length === 0 ? nothing : html`<div class="ticks">${ticks.map(({ 
 `;
 }
 
-/** One path for all bars of a look: a page can have ten thousand of them. */
+/** Returns one SVG path for all bars with the same style, because a page can have ten thousand bars. */
 function pathsOf(rows: readonly Lane[], thickness: number): string[] {
   const paths = new Map<string, string>();
   const height = Math.round(rowHeight * thickness);
@@ -71,22 +78,25 @@ function pathsOf(rows: readonly Lane[], thickness: number): string[] {
   return [...paths].sort(([a], [b]) => (a < b ? 1 : -1)).map(([look, path]) => `<path ${look} d="${path}"/>`);
 }
 
-/** Colours of a scale, from least to most; see style.ts. */
+/** The number of colors in a scale. They are defined in html/style.ts. */
 const shades = 6;
 
-/** Rows of cells, the higher a value the darker. */
+/** A grid of cells in which higher values are darker. */
 export interface HeatMap extends Omit<Lanes, "rows" | "thickness"> {
-  /** Family of colours. */
+  /** The color scale. */
   readonly family: "rate" | "heat";
   readonly format: (value: number) => string;
   readonly rows: readonly (Omit<Lane, "bars"> & {
-    /** One a column; null leaves it empty. */
+    /** One value per column. Null leaves the cell empty. */
     readonly values: readonly (number | null)[];
     readonly frames?: readonly Bar[];
   })[];
 }
 
-/** More rows or columns than this would be thinner than a line, and their number of cells grows with the square of the members. */
+/**
+ * The maximum number of rows and columns. More would be thinner than a line, and the cell count grows quadratically
+ * with the member count.
+ */
 const mostCells = 120;
 
 /** Splits a list into at most {@link mostCells} parts of adjacent items. */
@@ -97,7 +107,7 @@ function bands<Item>(items: readonly Item[]): Item[][] {
   );
 }
 
-/** The highest value keeps a slow member visible among its neighbors. */
+/** Returns the maximum of the values. Merged cells use it, so that a slow member stays visible among its neighbors. */
 const highest = (values: readonly (number | null | undefined)[]): number | null =>
   values.reduce<number | null>((most, value) => (value == null ? most : Math.max(most ?? value, value)), null);
 
@@ -120,7 +130,8 @@ function condensed(rows: HeatMap["rows"]): HeatMap["rows"] {
 export function heatMap({ family, format, rows: all, keys = [], ...rest }: HeatMap): Html {
   const rows = condensed(all);
   const bounds = boundsOf(rows.flatMap(({ values }) => values.flatMap((value) => value ?? [])));
-  // Shades are spread over the whole family, but for two or three, which would look farther apart than they are.
+  // Spread the shades over the entire scale, unless there are only two or three, which would exaggerate their
+  // differences.
   const colorOf = (place: number): string =>
     `var(--${family}-${1 + Math.round((place * (shades - 1)) / Math.max(3, bounds.length))})`;
   const names = [...bounds.map((bound) => `under ${format(bound)}`), bounds.length === 0 ? "any" : "more"];
@@ -139,7 +150,7 @@ export function heatMap({ family, format, rows: all, keys = [], ...rest }: HeatM
   });
 }
 
-/** Round values between the least and the most, evenly spread on a logarithmic scale. */
+/** Returns round boundaries between the smallest and the largest value, evenly spaced on a logarithmic scale. */
 function boundsOf(values: readonly number[]): number[] {
   const positive = values.filter((value) => value > 0);
   const low = positive.reduce((least, value) => Math.min(least, value), Number.POSITIVE_INFINITY);

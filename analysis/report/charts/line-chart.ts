@@ -8,7 +8,10 @@ import { type Caption, drawing, type Key, legend } from "./svg.ts";
 
 use([GraphChart, LineChart, GridComponent, MarkAreaComponent, MarkLineComponent, SVGRenderer]);
 
-/** Style of a line; colours are CSS variables of style.ts, so that one drawing serves light, dark and print. */
+/**
+ * The style of a line. Colors are CSS variables from html/style.ts, so that one drawing works in light mode, dark mode
+ * and print.
+ */
 export interface LineStyle {
   readonly color: string;
   readonly width?: number;
@@ -17,21 +20,21 @@ export interface LineStyle {
 
 export interface Series extends LineStyle {
   readonly name: string;
-  /** Null leaves a gap. */
+  /** The x and y values. A null y leaves a gap. */
   readonly points: readonly (readonly [number, number | null])[];
-  /** Draw each value as level over its stretch, points being the middles; a sloped line otherwise. */
+  /** Draws a step line, with each point at the middle of its step, instead of a sloped line. */
   readonly level?: boolean;
-  /** Draw dots instead of a line. */
+  /** Draws dots instead of a line. */
   readonly dots?: boolean;
 }
 
-/** A vertical line at an instant. */
+/** A vertical line at a point in time. */
 export interface Mark extends LineStyle {
   readonly at: number;
   readonly label?: string;
 }
 
-/** A shaded stretch. */
+/** A shaded range of the x axis. */
 export interface Band {
   readonly from: number;
   readonly to: number;
@@ -42,7 +45,7 @@ export interface Axis {
   readonly log?: boolean;
   readonly min?: number;
   readonly max?: number;
-  /** Ticks at just these values. */
+  /** The exact tick positions. */
   readonly ticks?: readonly number[];
   readonly format: (value: number) => string;
 }
@@ -53,18 +56,21 @@ export interface Chart extends Caption {
   readonly series: readonly Series[];
   readonly marks?: readonly Mark[];
   readonly bands?: readonly Band[];
-  /** Keys beside those of the series. */
+  /** Legend entries in addition to those of the series. */
   readonly keys?: readonly Key[];
 }
 
 type Options = Readonly<Record<string, unknown>>;
 
-/** The two drawings of a chart: text made for a wide page cannot be read when shrunk to a phone. */
+/**
+ * Each chart is drawn in two sizes, because text that is sized for a wide page is unreadable when scaled down to a
+ * phone.
+ */
 const sizes = { wide: { width: 880, height: 280 }, narrow: { width: 360, height: 260 } } as const;
 type Size = keyof typeof sizes;
 const fontSize = 12;
 
-/** A chart as a figure with its keys; the style sheet shows the drawing that fits the screen. */
+/** Renders a chart as a figure with a legend. The style sheet displays the size that fits the screen. */
 export const figure = (chart: Chart): Html => html`<figure>
 <figcaption><h3>${chart.title}</h3>${legend(keysOf(chart))}</figcaption>
 ${sized(chart, "wide")}
@@ -79,7 +85,7 @@ export const keysOf = ({ series, keys = [] }: Chart): Key[] => [
   ...keys,
 ];
 
-/** A small chart without keys, one of several that share them. */
+/** Renders a small chart without a legend, for groups of charts that share one. */
 export const panel = (chart: Chart): Html =>
   html`<figure><figcaption><h4>${chart.title}</h4></figcaption>
 ${sized(chart, "narrow")}</figure>
@@ -92,7 +98,7 @@ function sized(chart: Chart, size: Size): Html {
   return drawing({ ...chart, id }, look, draw(optionsOf(chart, size), sizes[size], id));
 }
 
-/** A drawing by echarts, with ids unique in the page and without what only a live chart needs. */
+/** Renders ECharts options to SVG. IDs are made unique in the page, and markup for interactivity is removed. */
 export function draw(options: Options, size: { readonly width: number; readonly height: number }, id: string): string {
   const instance = init(null, null, { renderer: "svg", ssr: true, ...size });
   try {
@@ -109,7 +115,7 @@ export function draw(options: Options, size: { readonly width: number; readonly 
   }
 }
 
-/** Labels of many words take several lines. */
+/** Wraps long labels onto several lines. */
 const wrapped = { width: 120, overflow: "break" } as const;
 
 function optionsOf({ x, y, series, marks = [], bands = [] }: Chart, size: Size): Options {
@@ -131,7 +137,7 @@ function optionsOf({ x, y, series, marks = [], bands = [] }: Chart, size: Size):
     splitNumber: 4,
   });
   return {
-    // The same margin in all charts, so that their time axes line up; longer labels widen it.
+    // All charts have the same margin, so that their time axes line up. Longer labels widen it.
     grid: { left: 56, right: size === "wide" ? 20 : 14, top: 22, bottom: 24, outerBoundsContain: "axisLabel" },
     xAxis: axis(x, false),
     yAxis: axis(y, true),
@@ -182,7 +188,10 @@ function markArea(bands: readonly Band[]): Options {
 
 const steps = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 14_400];
 
-/** Round times between two, in seconds and at most so many; 0 s is the start of the measure phase, as in all arguments. */
+/**
+ * Returns about `maxTicks` or fewer round tick positions in a time range, in seconds. All times are relative to the
+ * start of the measure phase.
+ */
 function secondsBetween(fromMs: number, toMs: number, most: number): number[] {
   const length = (toMs - fromMs) / 1000;
   const step = steps.find((candidate) => length / candidate <= most) ?? Math.ceil(length);
@@ -193,12 +202,12 @@ function secondsBetween(fromMs: number, toMs: number, most: number): number[] {
 
 const format = (seconds: number): string => `${seconds} s`;
 
-/** The axis of a chart over time. */
+/** Returns the time axis of a chart. */
 export const timeAxis = (fromMs: number, toMs: number): Axis => {
   return { min: fromMs / 1000, max: toMs / 1000, ticks: secondsBetween(fromMs, toMs, 10), format };
 };
 
-/** The same below rows of bars. */
+/** Returns the time axis labels of a lane chart. */
 export const timeTicks = (fromMs: number, toMs: number): NonNullable<Lanes["ticks"]> =>
   secondsBetween(fromMs, toMs, 6).map((seconds) => ({
     at: (seconds * 1000 - fromMs) / (toMs - fromMs),

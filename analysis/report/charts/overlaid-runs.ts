@@ -7,14 +7,14 @@ import { curveOf, decades, endOf, levels, looks, middle, percentileFigure } from
 
 const dashes = ["solid", "dashed", "dotted"] as const;
 
-/** Each run's look; the colours come again with other dashes. */
+/** Returns the line style of a run. When the colors repeat, the dash pattern changes. */
 const lookOf = (index: number): LineStyle => ({
   color: (looks[index % looks.length] ?? looks[0]).color,
   dash: dashes[Math.floor(index / looks.length) % dashes.length] ?? "solid",
   width: 2,
 });
 
-/** The curves of several runs over each other, on one axis of time that begins with the measure phase. */
+/** Renders charts that overlay several runs, with their time axes aligned at the start of the measure phase. */
 export function overlaidFigures(runs: readonly { readonly name: string; readonly run: WholeRun }[]): Html {
   const all = runs.map(({ name, run }, index) => {
     return { name, run, look: lookOf(index), points: timeline(run.workers, run.spec.phases.warmupMs) };

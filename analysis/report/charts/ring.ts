@@ -6,12 +6,12 @@ import { type Caption, drawing } from "./svg.ts";
 interface RingMember {
   readonly pod: string;
   readonly ordinal: number;
-  /** Filled, as leaders are. */
+  /** Draws a filled circle, which marks a leader. */
   readonly isFilled?: boolean;
   readonly color?: string;
 }
 
-/** A line between two members, by their pods. */
+/** A line between two members, which are identified by pod name. */
 export interface RingLine {
   readonly from: string;
   readonly to: string;
@@ -23,10 +23,10 @@ export interface RingLine {
 
 const width = 260;
 const height = 224;
-/** Of more lines the eye tells no single one. */
+/** The maximum number of lines to draw. With more, individual lines cannot be distinguished. */
 const mostLines = 600;
 
-/** Members on a ring, and lines between them. */
+/** Draws members on a ring, with lines between them. */
 export function ring(caption: Caption, members: readonly RingMember[], lines: readonly RingLine[]): Html {
   const dot = Math.min(28, Math.max(5, 440 / members.length));
   const every = Math.ceil(lines.length / mostLines);

@@ -3,7 +3,7 @@ import { Html, html } from "../html/markup.ts";
 const width = 120;
 const height = 28;
 
-/** A small line without axes, for values beside their name; null leaves a gap. */
+/** Draws a small inline chart without axes. A null value leaves a gap. */
 export function sparkline(values: readonly (number | null)[], description: string): Html {
   const known = values.flatMap((value) => value ?? []);
   const low = Math.min(...known);

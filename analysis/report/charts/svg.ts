@@ -1,15 +1,15 @@
 import { Html, html } from "../html/markup.ts";
 
-/** Title and description of a drawing. */
+/** The title and description of a drawing. */
 export interface Caption {
-  /** Unique in the page; letters, digits and dashes. */
+  /** An ID that is unique in the page and consists of letters, digits and dashes. */
   readonly id: string;
   readonly title: string;
-  /** Text for readers who do not see the figure. */
+  /** The text alternative for screen readers. */
   readonly description: string;
 }
 
-/** Form of a key: a line of the chart, an upright one for an instant, a shaded box or a frame. */
+/** The dash pattern of a line. Legend symbols are horizontal or vertical lines, shaded boxes or outlines. */
 type Dash = "solid" | "dashed" | "dotted";
 export type KeyShape = Dash | `upright ${Dash}` | "band" | "swatch" | "ring";
 
@@ -27,7 +27,7 @@ export function legend(keys: readonly Key[]): Html {
   return html`<ul class="keys">${entries}</ul>`;
 }
 
-/** A drawing with a name for screen readers; `look` and `body` are markup. */
+/** Wraps markup in an SVG element that is labeled for screen readers. `attributes` and `body` are not escaped. */
 export function drawing({ id, title, description }: Caption, look: string, body: string): Html {
   const names = html`<title id="${id}-title">${title}</title><desc id="${id}-desc">${description}</desc>`;
   return new Html(`<svg ${look} role="img" aria-labelledby="${id}-title ${id}-desc">${names.text}${body}</svg>`);

@@ -10,17 +10,17 @@ import { type Html, html, nothing, table } from "../html/markup.ts";
 import { type Axis, type Band, type Chart, figure, type Mark, type Series, timeAxis } from "./line-chart.ts";
 import type { Caption, Key } from "./svg.ts";
 
-/** Baseline drawn behind a run to compare it with. */
+/** A named baseline that is drawn in the background of a run's charts. */
 export interface NamedOverlay extends Overlay {
   readonly name: string;
 }
 
-/** The part of a run that charts over time mark; known of a run under way, too. */
+/** The phase timing of a run, which time charts need. It is also available while the run is in progress. */
 export interface Course {
   readonly measureFromMs: number;
   readonly spec: Pick<WholeRun["spec"], "phases">;
 }
-/** Faults and changes of members in a run. */
+/** The faults and member changes of a run. */
 export interface Happened extends Pick<Summary, "members"> {
   readonly faults: readonly Pick<
     Summary["faults"][number],
@@ -36,7 +36,7 @@ export interface Happened extends Pick<Summary, "members"> {
   >[];
 }
 
-/** The figures over time, and their numbers as a table. */
+/** Renders the throughput and latency charts, and a table of their data. */
 export function timeFigures(
   run: WholeRun,
   summary: Summary,
@@ -56,7 +56,7 @@ ${table(
 `;
 }
 
-/** @param toMs End of the axis, ms after the measure phase began */
+/** @param toMs The end of the time axis, in milliseconds since the start of the measure phase */
 export const timeCharts = (
   points: readonly TimePoint[],
   run: Course,
@@ -69,10 +69,10 @@ const numbersOf = ({ offeredRate, achievedRate, failedRate, p50Ms, p99Ms }: Time
   ...[p50Ms, p99Ms].map((ms) => (ms === null ? "none" : formatMs(ms))),
 ];
 
-/** More stages than this are peaks that come again and again, which the charts show. */
+/** The maximum number of stages in the table. More stages are usually recurring peaks, which the charts show better. */
 const mostStages = 20;
 
-/** The stages of a load that changes, to see at which one the network fell behind. */
+/** Renders a table of the load stages, which shows at which stage the network fell behind. */
 function levelsTable(run: WholeRun): Html {
   const stages = byLevel(run.spec, run.workers);
   if (stages.length === 0 || stages.length > mostStages) return nothing;
@@ -89,7 +89,7 @@ function levelsTable(run: WholeRun): Html {
   );
 }
 
-/** The same two charts' main lines of an overlay, as far as the run itself goes. */
+/** Returns the throughput and p99 series of a baseline, truncated to the duration of the run. */
 function overlaySeries({ name, timeline: other }: NamedOverlay, points: readonly TimePoint[]): Series[] {
   const shown = other.filter((point) => point.startMs < endOf(points));
   const look = { color: "var(--line-4)", dash: "dotted", width: 1.75 } as const;
@@ -106,7 +106,7 @@ const withSeries = (chart: Chart, series: Series | null): Chart =>
 
 export const middle = (point: TimePoint): number => (point.startMs + point.widthMs / 2) / 1000;
 
-/** End of the last stretch, ms after the measure phase began. */
+/** Returns the end of the last interval, in milliseconds since the start of the measure phase. */
 export function endOf(points: readonly TimePoint[]): number {
   const last = points.at(-1);
   return last === undefined ? 1_000 : last.startMs + last.widthMs;
@@ -134,7 +134,9 @@ function throughput(points: readonly TimePoint[], run: Course, happened: Happene
   };
 }
 
-/** Middles of all stretches, with the outer edges, so that the first and last are drawn in full. */
+/**
+ * Returns the midpoint of each interval, plus the two outer edges so that the first and last steps are drawn in full.
+ */
 export function levels(points: readonly TimePoint[], rate: (point: TimePoint) => number): [number, number][] {
   const [first] = points;
   const last = points.at(-1);
@@ -153,7 +155,8 @@ function latencyOverTime(points: readonly TimePoint[], run: Course, happened: Ha
     color: "var(--line-3)",
     points: points.map((point) => [middle(point), point.p50Ms]),
   };
-  const hasP50 = points.length === 0 || points.some(({ p50Ms }) => p50Ms !== null); // not known while a run lasts
+  // The p50 is not available while a run is in progress.
+  const hasP50 = points.length === 0 || points.some(({ p50Ms }) => p50Ms !== null);
   return {
     id: "latency",
     title: `Latency, ${hasP50 ? "p50 and " : ""}p99 of each second`,
@@ -168,7 +171,7 @@ function latencyOverTime(points: readonly TimePoint[], run: Course, happened: Ha
   };
 }
 
-/** A logarithmic axis of ms over whole decades. */
+/** Returns a logarithmic axis in milliseconds that starts and ends at powers of ten. */
 export function decades(values: readonly number[]): Axis {
   const positive = values.filter((value) => value > 0);
   const low = Math.floor(Math.log10(positive.reduce((least, value) => Math.min(least, value), 1_000_000)));
@@ -183,7 +186,7 @@ function faultSentence({ faults }: Happened, run: Course): string {
     : `${plural(acts.length, "fault")} acted, at ${acts.map((atMs) => `${((atMs - run.measureFromMs) / 1000).toFixed(1)} s`).join(", ")}.`;
 }
 
-/** Warm-up, cool-down, failover and what was seen of each fault, as shading and vertical lines. */
+/** Returns the shading and vertical lines that mark the warm-up, the cool-down, failovers and fault events. */
 export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<Chart, "marks" | "bands" | "keys"> {
   const at = (atMs: number): number => (atMs - run.measureFromMs) / 1000;
   const marks: Mark[] = [];
@@ -230,7 +233,10 @@ export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<
 
 const mostReturnMarks = 10;
 
-/** Many marks would hide the curves, so a large fault shows only its first and last pod. There is no last while one is still down. */
+/**
+ * Returns the times at which pods became ready again. Many marks would hide the curves, so a large fault shows only the
+ * first pod and, once all are ready, the last.
+ */
 function returnTimes(members: Happened["faults"][number]["members"]): number[] {
   const times = members.flatMap(({ readyAtMs }) => readyAtMs ?? []);
   if (members.length <= mostReturnMarks || times.length === 0) return times;
@@ -252,7 +258,7 @@ export const looks = [
   { color: "var(--line-4)", dash: "solid" },
 ] as const;
 
-/** Percentile curve of each operation; each nine to the right looks at ten times fewer operations. */
+/** Renders the percentile curve of each operation, on a logarithmic axis (p90, p99, p99.9 and so on). */
 export function distributionFigure(run: WholeRun, overlay: NamedOverlay | null = null): Html {
   const curves = [...run.totals]
     .map(([name, totals]) => ({ name, points: curveOf(totals) }))
@@ -276,7 +282,7 @@ export function distributionFigure(run: WholeRun, overlay: NamedOverlay | null =
 export const curveOf = ({ succeeded, failed, successLatency }: OperationTotals): CurvePoint[] =>
   percentileCurve(successLatency, succeeded + failed);
 
-/** Latencies over the percentiles that {@link curveOf} gives. */
+/** Renders a chart of latency by percentile from curves that {@link curveOf} returns. */
 export function percentileFigure(caption: Caption, series: readonly Series[]): Html {
   const all = series.flatMap(({ points }) => points);
   const odds = all.reduce((most, [one]) => Math.max(most, one), 10);
@@ -299,7 +305,7 @@ function curveSeries(name: string, points: readonly CurvePoint[], index: number,
   };
 }
 
-/** 1 is p0, 10 is p90, 100 is p99, 1,000 is p99.9. */
+/** Converts odds into a percentile label: 1 is p0, 10 is p90, 100 is p99 and 1,000 is p99.9. */
 function percentileName(odds: number): string {
   const nines = Math.round(Math.log10(odds));
   return `p${nines === 0 ? "0" : nines === 1 ? "90" : nines === 2 ? "99" : `99.${"9".repeat(nines - 2)}`}`;

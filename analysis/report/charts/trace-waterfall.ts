@@ -6,7 +6,7 @@ import { type Key, legend } from "./svg.ts";
 
 type Trace = TracesFile["traces"][number];
 
-/** A trace that is shown, and why this one. */
+/** A trace that was selected for display, and the reason for selecting it. */
 interface Shown {
   readonly trace: Trace;
   readonly root: Span;
@@ -16,7 +16,10 @@ interface Shown {
 const shownOperations = 3;
 const shownSpans = 12;
 
-/** A few sampled operations as waterfalls, from the driver's sending through the members: of each the median and the slowest. */
+/**
+ * Draws waterfalls of sampled traces from the driver through the members: the median and the slowest trace of the most
+ * frequent operations.
+ */
 export function traceFigures({ traces }: TracesFile, measureFromMs: number): Html {
   const shown = choose(traces);
   const services = [...new Set(shown.flatMap(({ trace }) => trace.spans.map(({ service }) => service)))];
@@ -62,7 +65,7 @@ function waterfall(
 
 const looks = ["var(--line-1)", "var(--line-2)", "var(--line-3)", "var(--line-4)"] as const;
 
-/** Chooses the median and the slowest trace of each operation; those of the measure phase, where a span says so. */
+/** Selects the median and the slowest trace of each operation. Traces that are marked as warm-up are skipped. */
 function choose(traces: readonly Trace[]): Shown[] {
   const rooted = traces.flatMap((trace) => {
     const root = trace.spans.find(({ parent }) => parent === null) ?? trace.spans[0];
@@ -84,7 +87,7 @@ function choose(traces: readonly Trace[]): Shown[] {
     });
 }
 
-/** Spans above this one; a parent that is its own ancestor ends the count. */
+/** Returns the number of ancestors of a span. `maxDepth` stops the recursion if the parent links form a cycle. */
 function depthOf({ parent }: Span, spans: readonly Span[], most = spans.length): number {
   const above = spans.find(({ id }) => id === parent);
   if (parent === null || most === 0) return 0;

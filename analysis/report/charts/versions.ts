@@ -6,13 +6,13 @@ import { lanes } from "./lanes.ts";
 import { timeTicks } from "./line-chart.ts";
 import { looks } from "./time-series.ts";
 
-/** Stretch of time that a figure shows; ms after the measure phase began. */
+/** The time range of a figure, in milliseconds since the start of the measure phase. */
 interface Shown {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** The version that each member had over time; nothing where no member got another one. */
+/** Draws the version of each member over time. Returns empty markup if no member changed its version. */
 export function versionFigure({ members }: Summary, measureFromMs: number, { fromMs, toMs }: Shown): Html {
   const pods = Map.groupBy(members?.pods ?? [], ({ pod }) => pod);
   const upgraded = [...pods].filter(([, records]) => new Set(records.map(({ revision }) => revision)).size > 1);
@@ -43,7 +43,7 @@ export function versionFigure({ members }: Summary, measureFromMs: number, { fro
   });
 }
 
-/** The image of the member's program; settings that changed without it are told apart. */
+/** Returns the image of the member's program, with a numbered suffix for revisions that changed only the settings. */
 function versionOf({ containers, revision }: PodRecord, records: readonly PodRecord[]): string {
   const image = containers[0]?.image ?? "";
   const revisions = [

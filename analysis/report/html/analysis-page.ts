@@ -3,10 +3,10 @@ import { formatCount, formatMs, formatRate, formatRatio } from "../format.ts";
 import { document, type Section } from "./document.ts";
 import { html, table } from "./markup.ts";
 
-/** Percentiles that Keramik reports. */
+/** The percentiles that Keramik reports. */
 const percentiles = [50, 75, 90, 95, 99, 99.9];
 
-/** A page with the numbers of Keramik's analysis notebook, or why there are none. */
+/** Renders a page with the statistics of Keramik's analysis notebook, or a notice if the results are incomplete. */
 export function renderAnalysis(run: string, whole: WholeRun | null): string {
   const header = html`<header><h1>Analysis of ${run}</h1>
 <p>The numbers of Keramik's analysis notebook, of the measure phase; a request there (path and method) is an operation

@@ -1,9 +1,9 @@
 import { Html, html, nothing } from "./markup.ts";
 import { style } from "./style.ts";
 
-/** A part of a page that the contents lead to. */
+/** A section of a page, which is listed in the table of contents. */
 export interface Section {
-  /** Unique in the page; letters only. */
+  /** An ID that is unique in the page and consists only of letters. */
   readonly id: string;
   readonly title: string;
   readonly content: Html;
@@ -15,16 +15,19 @@ const themes = [
   ["dark", "dark"],
 ] as const;
 
-/** The part of a page that is served, and not in a file for itself. */
+/** The additions to a page that the web UI serves, which standalone files do not have. */
 export interface Served {
-  /** Addresses of other pages by their names; the one that is shown has none. */
+  /** The navigation links, as names and URLs. The current page has no URL. */
   readonly pages: readonly (readonly [name: string, address: string | null])[];
   readonly script: string;
 }
 
 const policy = "default-src 'none'; img-src data:; style-src 'unsafe-inline'";
 
-/** One HTML document: skip link, choice of colours, header, contents and sections. Without script or request, unless it is served. */
+/**
+ * Renders an HTML document with a skip link, theme selector, header, table of contents and sections. A standalone page
+ * has no scripts and makes no requests.
+ */
 export function document(page: {
   readonly title: string;
   readonly header: Html;

@@ -5,13 +5,16 @@ import { figureText, headline, type KeyFigure, keyFigures } from "../headline.ts
 import { document } from "./document.ts";
 import { type Html, html, nothing, table } from "./markup.ts";
 
-/** A run folder's name, and its summary where it has one that can be read. */
+/** The name of a run folder, and its summary if that is readable. */
 export interface KeptRun {
   readonly folder: string;
   readonly summary: Summary | undefined;
 }
 
-/** The runs of one experiment on one page: verdicts, and how the key figures went. Oldest first in, newest first out. */
+/**
+ * Renders the index page of an experiment, with the verdicts of its runs and the trends of their key figures. `runs` is
+ * ordered oldest first, and the page lists the newest first.
+ */
 export function renderIndex(experiment: string, runs: readonly KeptRun[]): string {
   const valid = runs.flatMap(({ summary }) => (summary?.valid === true ? summary : []));
   const last = runs.at(-1)?.summary;

@@ -13,7 +13,10 @@ import { type Html, html, matrix, nothing, table } from "./markup.ts";
 
 type Profile = NonNullable<NonNullable<Summary["links"]>["profile"]>;
 
-/** The section on links between members, asked for beside measured; null where links were left alone. */
+/**
+ * Returns the section that compares the configured and the measured links between members. Null if no links were
+ * changed.
+ */
 export function linksSection(summary: Summary, run: WholeRun): Section | null {
   const { links } = summary;
   if (links === undefined) return null;
@@ -32,7 +35,7 @@ ${noted.length === 0 ? nothing : html`<p>The conductor noted:</p><ul>${noted}</u
 
 const states = { "as asked": "good", off: "bad", unproven: "doubt" } as const;
 
-/** Asked against measured, a row for each thing that was asked. */
+/** Renders a table of configured and measured values, with one row per configured aspect. */
 function outcomes({ faults, links }: Summary, measureFromMs: number): Html {
   const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
   const row = (name: string, where: string, when: string) => (outcome: LinkOutcome, index: number) => {
@@ -71,7 +74,7 @@ function outcomes({ faults, links }: Summary, measureFromMs: number): Html {
       )}<p class="note">The tolerance is wider where packets came unevenly, as they do on a busy machine.</p>`;
 }
 
-/** Delays between regions, asked for beside measured. */
+/** Renders matrices of the configured and the measured delays between regions. */
 function matrices({ delays, regions }: Profile): Html {
   const names = [...new Set(delays.flatMap(({ from, to }) => [from, to]))];
   if (names.length < 2) return nothing;
@@ -96,27 +99,32 @@ ${delays.some(({ measured_ms }) => measured_ms === null) ? html`<p class="note">
 `;
 }
 
-/** Delays asked for are whole ms or halves; a half goes down, and so does what is measured a little beside it. */
+/**
+ * Rounds a delay to whole milliseconds. Configured delays are multiples of 0.5 ms, so a half rounds down, as do
+ * measurements close to it.
+ */
 const wholeMs = (ms: number): number => Math.max(0, Math.round(ms - 0.25));
 
-/** Faults that did the same to the same links, one after the other. */
+/** Faults that applied the same shape to the same links at different times. */
 interface FaultGroup {
   readonly fault: FaultEvidence;
   readonly links: LinkSet;
-  /** Each with its number and when it was on, in words. */
+  /** A description of each occurrence, with its fault number and time range. */
   readonly times: readonly string[];
 }
 
 const mostGroups = 12;
 const mostDrawn = 24;
 
-/** Picks members of a large network to draw: from each side in proportion to its size, and at least one. */
+/**
+ * Samples the members of a large network for drawing, in proportion to the size of each side and at least one per side.
+ */
 function sampleOf(sides: readonly (readonly Endpoint[])[]): Endpoint[] {
   const all = sides.reduce((sum, side) => sum + side.length, 0);
   return sides.flatMap((side) => side.slice(0, Math.ceil((mostDrawn * side.length) / all))).slice(0, mostListed);
 }
 
-/** The members on a ring for each fault on links, with the links it was on. */
+/** Draws a ring of the members for each link fault, with the affected links highlighted. */
 export function linkRings(faults: readonly FaultEvidence[], members: readonly Endpoint[], measureFromMs: number): Html {
   const groups = groupsOf(faults, measureFromMs);
   if (groups.length === 0) return nothing;
@@ -148,7 +156,7 @@ function groupsOf(faults: readonly FaultEvidence[], measureFromMs: number): Faul
 }
 
 function drawGroup({ fault, links, times }: FaultGroup, all: readonly Endpoint[], id: string): Html {
-  // Members that lost or kept the same links stand together.
+  // Members that lost or kept the same links are placed next to each other.
   const sides = [...Map.groupBy(all, ({ pod }) => links.sideOf(pod)).values()];
   const members = all.length <= mostListed ? all : sampleOf(sides);
   const isCut = fault.shape?.cut === true;
