@@ -16,9 +16,9 @@ import {
   revisionOf,
 } from "./pod.ts";
 
-/** Pause before the API server is asked again. */
+/** The delay before a failed API request is retried. */
 const retryMs = 1_000;
-/** The last look at the pods is tried this often. */
+/** The number of attempts for the final pod listing. */
 const lastLooks = 5;
 /** Changes are saved together at this interval, because each save writes the records of all pods. */
 const saveEveryMs = 250;
@@ -27,15 +27,15 @@ const schedulingPatienceMs = 5_000;
 
 export interface PodWatchDependencies {
   readonly kubernetes: Pick<Kubernetes, "pods" | "podChanges">;
-  /** ms since 1970. */
+  /** Returns the current time in ms since the Unix epoch. */
   readonly now: () => number;
-  /** Called soon after each change that a conductor after this one has to know. */
+  /** Persists the records. Called shortly after each change, so that they survive a conductor restart. */
   readonly save: () => Promise<void>;
 }
 
-/** Records which pods a network has while a run lasts, and what becomes of them, whoever is the reason. */
+/** Records the network's pods during a run, including every restart and deletion, whatever its cause. */
 export class PodWatch {
-  /** Kept with the state of the run. */
+  /** The pod records, which are part of the run's persisted state. */
   readonly #records: PodRecord[];
   readonly #members: RunSpec["pods"];
   readonly #dependencies: PodWatchDependencies;
@@ -44,13 +44,13 @@ export class PodWatch {
   readonly #byUid: Map<string, PodRecord>;
   /** The latest state of the network's pods that exist, by name. */
   readonly #current = new Map<string, PodObject>();
-  /** Settles after the first list of the pods. */
+  /** Resolves after the first attempt to list the pods. */
   readonly #listed = Promise.withResolvers<void>();
   /** Why {@link #current} may be out of date. */
   #failure: unknown;
   #isSaved = true;
 
-  /** @param records Those of a conductor before this one, which it goes on with */
+  /** @param records The records to update. After a conductor restart, they contain the pods seen before. */
   constructor(members: RunSpec["pods"], records: PodRecord[], dependencies: PodWatchDependencies) {
     this.#members = members;
     this.#records = records;
@@ -60,9 +60,9 @@ export class PodWatch {
   }
 
   /**
-   * Returns the pods that have an address, without a request to the API server.
+   * Returns the pods that have an IP address, without a request to the API server.
    *
-   * @throws Error while the pods cannot be watched
+   * @throws Error if the watch is currently failing
    */
   async placedPods(): Promise<PlacedPod[]> {
     return [...(await this.#upToDate()).values()].flatMap(
@@ -75,7 +75,7 @@ export class PodWatch {
     );
   }
 
-  /** Returns a pod in the same way, or undefined if there is none. */
+  /** Returns a pod without a request to the API server, or undefined if it does not exist. */
   async pod(name: string): Promise<Pod | undefined> {
     const pod = (await this.#upToDate()).get(name);
     return pod && podOf(pod);
@@ -87,7 +87,7 @@ export class PodWatch {
     return this.#current;
   }
 
-  /** Looks once more and ends the watch. */
+  /** Stops the watch, lists the pods one last time and returns the records. */
   async end(): Promise<WatchedPods> {
     this.#over.abort();
     await this.#watching;
@@ -117,12 +117,12 @@ export class PodWatch {
         if (signal.aborted) return;
         this.#failure = error;
         log("warn", "restarting the watch on the network's pods", { reason: messageOf(error) });
-        await sleep(retryMs, undefined, { signal }).catch(() => undefined); // only the end of the run rejects it
+        await sleep(retryMs, undefined, { signal }).catch(() => undefined); // The sleep rejects only when the run ends.
       }
     }
   }
 
-  /** @returns the version of what it saw */
+  /** Lists all pods and updates the records. Returns the resource version of the list. */
   async #lookAtAll(): Promise<string> {
     const { pods, version } = await this.#dependencies.kubernetes.pods(this.#members.namespace);
     const uids = new Set(pods.map(({ metadata }) => metadata.uid));
@@ -155,7 +155,10 @@ export class PodWatch {
     }
   }
 
-  /** Time alone makes a pod without a node worth recording, so no event triggers this. */
+  /**
+   * Records the pods that have been unschedulable for too long. It is called periodically, because no event marks that
+   * moment.
+   */
   #noteUnschedulable(): void {
     for (const { metadata, status } of this.#current.values()) {
       const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
@@ -171,7 +174,8 @@ export class PodWatch {
   async #keepSaving(): Promise<void> {
     const { signal } = this.#over;
     while (!signal.aborted) {
-      await sleep(saveEveryMs, undefined, { signal }).catch(() => undefined); // only the end of the run rejects it
+      // The sleep rejects only when the run ends.
+      await sleep(saveEveryMs, undefined, { signal }).catch(() => undefined);
       this.#noteUnschedulable();
       if (this.#isSaved) continue;
       this.#isSaved = true;
@@ -183,7 +187,7 @@ export class PodWatch {
   }
 }
 
-/** Pods of Jobs end when their work is done, and are no members. */
+/** Returns whether a pod belongs to the network. Job pods are excluded, because they exit when their work is done. */
 const isOfNetwork = (
   { metadata: { labels = {}, ownerReferences = [] } }: PodObject,
   { selector }: RunSpec["pods"],
@@ -192,7 +196,7 @@ const isOfNetwork = (
     Object.entries(selector).every(([name, value]) => labels[name] === value)) &&
   !ownerReferences.some(({ kind }) => kind === "Job");
 
-/** @param isFirst The pod was there when the watch began */
+/** @param isFirst Whether the pod already existed when the watch started */
 function newRecord(pod: PodObject, isFirst: boolean, nowMs: number): PodRecord {
   const restarts = new Map(lastingStatuses(pod).map(({ name, restartCount = 0 }) => [name, restartCount]));
   return {
@@ -213,7 +217,7 @@ function newRecord(pod: PodObject, isFirst: boolean, nowMs: number): PodRecord {
   };
 }
 
-/** Brings the record of a pod up to date. */
+/** Updates the record of a pod from its current state. */
 function notePod(record: PodRecord, pod: PodObject, isDeleted: boolean, nowMs: number): void {
   const { metadata, spec, status = {} } = pod;
   const statuses = lastingStatuses(pod).filter(isMember);
@@ -223,7 +227,7 @@ function notePod(record: PodRecord, pod: PodObject, isDeleted: boolean, nowMs: n
   if (isDeleted || metadata.deletionTimestamp !== undefined || status.phase === "Failed") {
     record.goneAtMs ??= nowMs;
     record.goneBecause ??= whyGone(pod);
-    return; // its containers end with it
+    return; // Containers that exit with their pod do not count as crashes.
   }
   for (const { name, imageID = "", restartCount = 0, state, lastState } of statuses) {
     const container = record.containers.find((one) => one.name === name);
@@ -239,7 +243,10 @@ function notePod(record: PodRecord, pod: PodObject, isDeleted: boolean, nowMs: n
   }
 }
 
-/** Evictions, drained nodes and the like are told in a condition, those by a kubelet in the status itself as well. */
+/**
+ * Returns why a pod was removed. Evictions and node drains appear in a condition, and kubelet evictions also in the
+ * status itself.
+ */
 function whyGone({ status }: PodObject): string | null {
   const disruption = status?.conditions?.find(({ type }) => type === "DisruptionTarget");
   const words = [status?.reason ?? disruption?.reason, status?.message ?? disruption?.message];

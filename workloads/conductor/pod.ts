@@ -1,39 +1,39 @@
 import { z } from "zod";
 import { type FaultEvidence, holdName, linkProbes, podShell } from "../../schema/run/spec.ts";
 
-/** A pod as the conductor sees it. */
+/** The parts of a pod's state that the conductor uses. */
 export interface Pod {
   readonly name: string;
   readonly uid: string;
-  /** Absent until the scheduler has chosen one. */
+  /** The node name. Undefined until the pod is scheduled. */
   readonly node?: string | undefined;
   readonly ready: boolean;
-  /** The state of the init container that keeps a member down; absent if the pod has none. */
+  /** The state of the init container that keeps a member down. Undefined if the pod has no such container. */
   readonly hold?: "pending" | "running" | "ended" | undefined;
-  /** A container of it was ended by SIGKILL, as the kubelet saw it. */
+  /** Whether the kubelet reports that one of the pod's containers was killed with SIGKILL. */
   readonly killed: boolean;
-  /** Name of the settings that it was made from. */
+  /** The revision hash of the template that the pod was created from. */
   readonly revision: string | null;
-  /** Name of the StatefulSet that it is of; null for other pods. */
+  /** The name of the owning StatefulSet, or null if there is none. */
   readonly set: string | null;
-  /** The reason why a container of it does not start, and will not by waiting; null where there is none. */
+  /** Why one of the pod's containers cannot start without intervention, or null if there is no such problem. */
   readonly trouble: string | null;
-  /** The kubelet's reason for the last end of a container. */
+  /** The kubelet's reason for the last container termination, such as `OOMKilled`. */
   readonly ended?: string | undefined;
   readonly exitCode?: number | undefined;
-  /** Number of times its containers were started again, sidecars left out. */
+  /** The total restart count of the pod's containers, excluding sidecars. */
   readonly restarts: number;
-  /** CPU limits that its containers are to have, sidecars left out. */
+  /** The CPU requests and limits in the pod spec, excluding sidecars. */
   readonly cpu: readonly ContainerCpu[];
-  /** Names of the claims on its volumes. */
+  /** The names of the pod's PersistentVolumeClaims. */
   readonly claims: readonly string[];
-  /** The paths at which its containers have these volumes. */
+  /** The mount paths of the pod's persistent volumes. */
   readonly volumePaths?: readonly string[];
-  /** Limits in cores by container, as the kubelet has applied them. */
+  /** The CPU limits that the kubelet has applied, in cores by container. */
   readonly appliedCpu: ReadonlyMap<string, number>;
 }
 
-/** A container's CPU in cores; null where it has no bound. */
+/** A container's CPU request and limit in cores. Each is null if it is not set. */
 export type ContainerCpu = NonNullable<FaultEvidence["members"][number]["cpu"]>[number];
 
 const containerState = z
@@ -67,7 +67,7 @@ const conditionSchema = z.object({
   reason: z.string().optional(),
   message: z.string().optional(),
 });
-/** 128 + 9: how the runtime reports a process that was ended by SIGKILL. */
+/** The exit code of a process that was killed with SIGKILL (128 + 9). */
 export const killedExitCode = 137;
 /** The parts of a pod that the conductor reads. */
 export const podSchema = z.object({
@@ -106,7 +106,7 @@ export const podSchema = z.object({
 
 export type PodObject = z.output<typeof podSchema>;
 
-/** False for containers that are there for faults only. */
+/** Returns false for the helper containers that exist only to inject or measure faults. */
 export const isMember = ({ name }: { readonly name: string }) => name !== podShell.container && name !== linkProbes;
 
 interface Named {
@@ -134,11 +134,11 @@ export function lastingStatuses<Status extends Named>(pod: {
 export const isReady = ({ status }: PodObject): boolean =>
   status?.conditions?.some(({ type, status: value }) => type === "Ready" && value === "True") === true;
 
-/** StatefulSets and Deployments label their pods with the revision of the template that they were made from. */
+/** Returns the revision of a pod's template, from the label that its StatefulSet or Deployment sets. */
 export const revisionOf = ({ metadata: { labels = {} } }: PodObject): string | null =>
   labels["controller-revision-hash"] ?? labels["pod-template-hash"] ?? null;
 
-/** Reasons of a kubelet for a container that waits, and that somebody has to act for. It has tried more than once by then. */
+/** The container waiting reasons that need intervention. The kubelet has already retried when it reports them. */
 const lastingReasons = [
   "CrashLoopBackOff",
   "ImagePullBackOff",
@@ -193,7 +193,7 @@ export function podOf(pod: PodObject): Pod {
   };
 }
 
-/** Cores in a quantity as the API server writes them; null for none. */
+/** Converts a Kubernetes CPU quantity to cores. Returns null for undefined. */
 function cores(quantity: string | undefined): number | null {
   if (quantity === undefined) return null;
   return quantity.endsWith("m") ? Number(quantity.slice(0, -1)) / 1000 : Number(quantity);

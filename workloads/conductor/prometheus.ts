@@ -12,7 +12,7 @@ const pollMs = 250;
 const kubeletsScraped = 'count(min by (job) (up{job=~"containers|container-memory|nodes"}) == 1) == 3';
 
 const sample = z.tuple([z.number(), z.string()]);
-/** Prometheus's answer to an instant query; its documentation, "Expression query result formats". */
+/** The response to an instant query. See "Expression query result formats" in the Prometheus documentation. */
 const instantAnswer = z.object({
   data: z.discriminatedUnion("resultType", [
     z.object({ resultType: z.literal("vector"), result: z.array(z.object({ value: sample })) }),
@@ -33,9 +33,9 @@ export async function instantValues(url: string | undefined, query: string): Pro
 }
 
 /**
- * Checks before the load that the deployed Prometheus accepts the run's expressions, and waits until it has scraped every
- * member. Only the server can decide the former, because its version depends on where its image comes from. If the wait
- * times out, the run starts, and the analysis reports the scrapes that are missing.
+ * Checks before the load that the deployed Prometheus accepts the run's expressions, and waits until it has scraped
+ * every member. Only the server can validate the expressions, because its version depends on the image source. If the
+ * wait times out, the run starts anyway, and the analysis reports the missing scrapes.
  *
  * @returns the reason to refuse the run, if any
  */
@@ -67,7 +67,10 @@ export async function checkPrometheus(
   return undefined;
 }
 
-/** A range query also rejects results of the wrong type, and one over the year 1970 reads no data. */
+/**
+ * Returns an error message if Prometheus rejects an expression. It uses a range query, which also checks the result
+ * type, at time 0, which reads no data.
+ */
 async function refusalOf(url: string | undefined, query: string): Promise<string | undefined> {
   const response = await get(url, "query_range", { query, start: "0", end: "0", step: "1" });
   const body = await response.text();

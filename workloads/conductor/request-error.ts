@@ -1,4 +1,4 @@
-/** A request that is not possible, or not now; its HTTP status says which. */
+/** A request that the conductor rejects. The HTTP status indicates whether the rejection is permanent or temporary. */
 export class Refused extends Error {
   readonly status: 400 | 404 | 409 | 410 | 503;
   constructor(status: Refused["status"], message: string) {

@@ -1,27 +1,27 @@
 import type { Group } from "../core/connector.ts";
 
-/** Members of a network, the pods there are to be for them, and the desired number. */
+/** The current membership of a network, its number of pods and the desired number of members. */
 export interface Situation {
-  /** Number of pods; they have the lowest ordinals. */
+  /** The number of pods. They have the ordinals 0 to `scale - 1`. */
   readonly scale: number;
   readonly desired: number;
   readonly group: Pick<Group, "members" | "change" | "isAgreed">;
-  /** Members have lacked their pods for longer than the others need to agree to go on without them. */
+  /** Whether some members have had no pod for longer than the others need to agree to continue without them. */
   readonly isStuck: boolean;
 }
 
-/** One thing to do on the way to the desired number of members. */
+/** One step toward the desired number of members. */
 export type Step =
   | { readonly do: "scale"; readonly to: number }
-  /** The members are asked to become so many. */
+  /** Requests a membership change to this number of members. */
   | { readonly do: "resize"; readonly to: number }
   | { readonly do: "wait" }
   | { readonly do: "nothing" };
 
 /**
- * The next step towards the desired number of members. New members need their pods first; members that leave are needed
- * until the others have agreed to go on without them. Pods that were taken away earlier come back if the members that are
- * left are too few for a majority, or are enough but do not agree, since not all of them serve.
+ * Returns the next step toward the desired number of members. New members need their pods first. Leaving members keep
+ * their pods until the others have agreed to continue without them. Pods that were removed too early are restored if
+ * the remaining members are too few for a majority, or fail to agree because some of them are not serving.
  */
 export function nextStep({ scale, desired, group: { members, change, isAgreed }, isStuck }: Situation): Step {
   const isThere = change === null && members.length === desired && members.every((ordinal) => ordinal < desired);
@@ -36,11 +36,11 @@ export function nextStep({ scale, desired, group: { members, change, isAgreed },
   return isThere || isUnderWay ? { do: "wait" } : { do: "resize", to: desired };
 }
 
-/** Whether a present or a next member has no pod. */
+/** Returns whether a current or future member has no pod. */
 export const lacksPods = ({ members, change }: Situation["group"], scale: number): boolean =>
   podsOf([...members, ...(change?.members ?? [])]) > scale;
 
 const majorityOf = (set: readonly number[]): number => Math.floor(set.length / 2) + 1;
 const present = (set: readonly number[], scale: number): number => set.filter((ordinal) => ordinal < scale).length;
-/** Pods that there have to be for all of these to have one. */
+/** Returns the scale at which each of these ordinals has a pod. */
 const podsOf = (ordinals: readonly number[]): number => Math.max(...ordinals, -1) + 1;

@@ -17,11 +17,14 @@ import { closesAtMs, lengthMs } from "./run-times.ts";
 import { prepareFaults, type RunDependencies, ScheduledFaults } from "./scheduled-faults.ts";
 import { firstState, type RunState, type RunStore } from "./store.ts";
 
-/** From the last worker's arrival to the start: enough for each to hear of it and compare clocks. */
+/**
+ * The delay between the last worker joining and the start. Each worker needs it to learn the start time and measure its
+ * clock offset.
+ */
 const startLeadMs = 1_500;
-/** The same where links are changed: they are measured as they are first. */
+/** The start delay for runs that change links. It is longer because the unmodified links are measured first. */
 const startLeadWithLinksMs = 5_000;
-/** Once every worker is done, what a fault is still waiting for is waited for this long. */
+/** How long unfinished faults may continue after all workers are done. */
 const faultGraceMs = 5_000;
 
 const brokenOff = "it was aborted";
@@ -33,7 +36,10 @@ interface Seen {
 
 type WorkerState = RunState["workers"][number];
 
-/** One run from its first worker's arrival to the conductor's own results. What must survive a restart is in `state`. */
+/**
+ * The lifecycle of one run, from the first worker joining to the conductor's results. Data that must survive a restart
+ * is in `state`.
+ */
 export class Run {
   readonly spec: RunSpec;
   readonly store: RunStore;
@@ -45,12 +51,12 @@ export class Run {
   readonly #over = new AbortController();
   /** Cancels the faults of a run that ends in the warm-up. */
   readonly #noFaults = new AbortController();
-  /** Undefined until the run begins. */
+  /** Undefined until the run starts. */
   #faults: ScheduledFaults | undefined;
   #problem: string | undefined;
-  /** Why the load is ending early. Unlike after `stop`, the workers still deliver their results. */
+  /** Why the load is ending early. In contrast to `stop`, the workers still upload their results. */
   #endsEarly: string | undefined;
-  /** What the start is waiting for. */
+  /** A description of what is delaying the start, shown in the status. */
   #waitsFor: string | undefined;
 
   constructor(specText: string, state: RunState | undefined, store: RunStore, dependencies: RunDependencies) {
@@ -68,9 +74,9 @@ export class Run {
   }
 
   /**
-   * Takes a worker in and waits for the others, `limitMs` at most.
+   * Registers a worker and waits up to `limitMs` for the other workers.
    *
-   * @returns the shared start instant, or undefined when it is not known yet
+   * @returns the shared start time, or undefined if it is not known yet
    */
   async join(index: number, who: { readonly pod: string; readonly node: string }, limitMs: number) {
     const worker = this.#worker(index);
@@ -98,7 +104,11 @@ export class Run {
     return startAtMs;
   }
 
-  /** @throws Refused when the run is over or ends early, so that its worker puts no more load on the network */
+  /**
+   * Records a worker's progress report.
+   *
+   * @throws RequestError if the run has ended or is ending early, which makes the worker stop its load
+   */
   progress(index: number, progress: Progress): void {
     this.#worker(index);
     this.#assertWanted();
@@ -109,7 +119,10 @@ export class Run {
     if (this.#endsEarly) throw new Refused(410, `run ${this.spec.run} ends early because of ${this.#endsEarly}`);
   }
 
-  /** Ends the load of a run that is already invalid. After the warm-up the run goes on, because it may still find a violation. */
+  /**
+   * Ends the load of a run that is already invalid. After the warm-up the run continues, because it may still find a
+   * violation.
+   */
   endInWarmUp(reason: string): void {
     if (!this.#isWarmingUp() || this.#endsEarly !== undefined) return;
     this.#state.endedInWarmUp = reason;
@@ -122,7 +135,7 @@ export class Run {
     return startAtMs !== null && this.#dependencies.now() < startAtMs + this.spec.phases.warmupMs;
   }
 
-  /** @throws Refused when the run is over and the file is not one it has, unchanged */
+  /** @throws RequestError if the run is complete and the file is not already stored */
   assertOpenFor(path: string, kept: boolean): void {
     if (this.complete && !kept) {
       throw new Refused(409, `run ${this.spec.run} was completed without ${path}; the file arrived too late`);
@@ -148,14 +161,14 @@ export class Run {
     }
   }
 
-  /** Notes why this run cannot end well any more; the first reason stays. */
+  /** Records why the run has failed. Only the first reason is kept. */
   fail(problem: string): void {
     this.#problem ??= problem;
   }
 
   /**
-   * Ends the run and all its faults, because nobody waits for it any more. Links are as before when this returns; the run
-   * is complete soon after, with what was delivered. Workers hear of it when they next report.
+   * Aborts the run and all its faults. The links are restored when this returns, and the run completes shortly
+   * afterwards with the files uploaded so far. Workers learn of the abort with their next progress report.
    */
   async stop(): Promise<void> {
     if (this.complete) return;
@@ -195,7 +208,7 @@ export class Run {
     };
   }
 
-  /** Goes on where a conductor before this one stopped. */
+  /** Resumes the run from its persisted state after a conductor restart. */
   #resume(): void {
     if (this.complete) {
       this.#started.resolve(this.#state.startAtMs ?? undefined);
@@ -225,7 +238,7 @@ export class Run {
     return this.#state.workers.every(({ joinedAtMs }) => joinedAtMs !== null);
   }
 
-  /** Begins when the members are ready for what they are to be given. */
+  /** Runs the preflight checks and prepares the faults, then sets the start time and launches the run. */
   async #start(): Promise<void> {
     const course = { over: this.#over.signal, save: () => this.#save() };
     const notice = (text: string) => {
@@ -252,7 +265,7 @@ export class Run {
   #begin(startAtMs: number): void {
     this.#started.resolve(startAtMs);
     const over = AbortSignal.any([this.#over.signal, this.#noFaults.signal]);
-    setMaxListeners(0, over); // each member of a fault may wait on it
+    setMaxListeners(0, over); // Each member of a fault may add a listener.
     const events = new EventWatch({
       now: this.#dependencies.now,
       progress: () => this.#seen.flatMap(({ progress }) => progress ?? []),
@@ -272,7 +285,7 @@ export class Run {
     );
   }
 
-  /** Completes the run when everybody is done, when it is stopped, or when waiting longer makes no sense. */
+  /** Completes the run when all workers are done, the run is stopped, or its deadline passes. */
   async #end(startAtMs: number, faults: ScheduledFaults, endLogs: ReturnType<typeof followMembers>): Promise<void> {
     const timer = new AbortController();
     const signal = AbortSignal.any([timer.signal, this.#over.signal]);
@@ -298,7 +311,7 @@ export class Run {
     }
   }
 
-  /** Completes a run that never began. */
+  /** Completes a run that never started. */
   async #giveUp(): Promise<void> {
     this.#state.startAtMs = null;
     void releaseUnstarted({ ...this.#dependencies, spec: this.spec, over: this.#over.signal }, this.#state.faults);
@@ -331,7 +344,7 @@ export class Run {
     }
   }
 
-  /** @throws Refused when nobody waits for the run any more */
+  /** @throws RequestError if the run has ended or was aborted */
   #assertWanted(): void {
     if (this.complete || this.#over.signal.aborted) {
       throw new Refused(410, `run ${this.spec.run} is over`);

@@ -7,12 +7,12 @@ import { RunStore } from "./store.ts";
 const specFile = "spec.json";
 
 /**
- * Complete runs stay on the volume for as long as there is room, so that they can be collected again: ten at most, and
- * only the newest two where less than half of it is free.
+ * Completed runs stay on the volume so that their results can be collected again. At most ten are kept, and only the
+ * newest two if less than half of the volume is free.
  */
 const retention = { keep: 10, keepWhenScarce: 2, scarceShare: 0.5 };
 
-/** Every run this conductor knows: those on its volume, and those whose ConfigMap is in its namespace. */
+/** The runs that this conductor knows: those stored on its volume, and those with a ConfigMap in its namespace. */
 export class Runs {
   readonly #dataFolder: string;
   readonly #namespace: string;
@@ -25,7 +25,7 @@ export class Runs {
     this.#dependencies = dependencies;
   }
 
-  /** Takes up the runs that were under way when the last conductor ended. */
+  /** Resumes the runs that were in progress when the previous conductor stopped. */
   async resume(): Promise<void> {
     for (const name of await RunStore.runs(this.#dataFolder)) {
       try {
@@ -39,7 +39,7 @@ export class Runs {
     }
   }
 
-  /** A run by its id, or undefined when there is none; never two of the same. */
+  /** Returns the run with this ID, or undefined if it does not exist. There is only one instance per ID. */
   async find(name: string): Promise<Run | undefined> {
     const opening = this.#runs.get(name) ?? this.#open(name);
     this.#runs.set(name, opening);
@@ -51,22 +51,22 @@ export class Runs {
     return run;
   }
 
-  /** Runs that have been asked for since the start, and those that were under way then. */
+  /** Returns all runs that have been loaded since the conductor started, including resumed runs. */
   async all(): Promise<Run[]> {
     const runs = await Promise.all([...this.#runs.values()].map((run) => run.catch(() => undefined)));
     return runs.filter((run) => run !== undefined);
   }
 
   /**
-   * Ends all runs but one. A network has one run at a time; others are left over from a command that could not stop them,
-   * and their faults would hit the new one.
+   * Stops all other runs. A network has one run at a time. Any others were left behind by a command that could not stop
+   * them, and their faults would affect the new run.
    */
   async stopOthers(wanted: Run): Promise<void> {
     const others = (await this.all()).filter((run) => run !== wanted && !run.complete);
     await Promise.all(others.map((run) => run.stop()));
   }
 
-  /** Removes the oldest complete runs, which were collected long ago, before a new one needs the volume. */
+  /** Removes the oldest completed runs, whose results were collected long ago, to free space for a new run. */
   async #makeRoom(newRun: string): Promise<void> {
     for (const name of await RunStore.expendable(this.#dataFolder, retention, newRun)) {
       await new RunStore(this.#dataFolder, name).remove();

@@ -28,35 +28,38 @@ import { PodWatch } from "./pod-watch.ts";
 import { OneAfterTheOther } from "./serial-queue.ts";
 import type { RunState } from "./store.ts";
 
-/** Time in which links get the shapes of a profile. */
+/** How long before the start the link profile is applied. */
 const shapingMs = 1_000;
-/** Members that were changed are as before within this. */
+/** The timeout for restoring the original membership after a run. */
 const restoreLimitMs = 30_000;
 
 export interface RunDependencies {
-  /** Key that tokens are made with, 32 bytes in hex. */
+  /** The key that tokens are derived from, as 32 bytes in hex. */
   readonly runKey: string;
   readonly kubernetes: Kubernetes;
-  /** Absent where the members of the network cannot change while it serves. */
+  /** Undefined if the network cannot be resized while it runs. */
   readonly members?: Members | undefined;
   readonly connector: (system: string) => Promise<Pick<ConnectorModule, "role" | "rewire" | "dataFormat" | "blocks">>;
-  /** ms since 1970, never going back. */
+  /** Returns the current time in ms since the Unix epoch. It is monotonic. */
   readonly now: () => number;
 }
 
-/** The run's side of its faults. */
+/** The signals and callbacks that a run provides to its faults. */
 interface Course {
-  /** Aborts when the run is over. */
+  /** Aborts when the run ends. */
   readonly over: AbortSignal;
-  /** Tells when what faults wait for has happened. */
+  /** Detects the events that trigger faults. */
   readonly events: EventWatch;
   /** Saves the state of the run. */
   readonly save: () => Promise<void>;
-  /** Notes why the run cannot end well any more. */
+  /** Records why the run has failed. */
   readonly fail: (problem: string) => void;
 }
 
-/** Carries out the faults of a run on time, and watches members and links meanwhile. Evidence goes into the run's state. */
+/**
+ * Executes the faults of a run on schedule while watching the members and links. The evidence is stored in the run's
+ * state.
+ */
 export class ScheduledFaults {
   readonly #spec: RunSpec;
   readonly #state: RunState;
@@ -64,7 +67,7 @@ export class ScheduledFaults {
   readonly #course: Course;
   readonly #links: LinkControl | undefined;
   readonly #pods: PodWatch;
-  /** Resolves when all are over. */
+  /** Resolves when all faults have ended. */
   readonly done: Promise<void>;
 
   constructor(spec: RunSpec, state: RunState, startAtMs: number, dependencies: RunDependencies, course: Course) {
@@ -81,7 +84,10 @@ export class ScheduledFaults {
     });
   }
 
-  /** Leaves the network as it was before the run, once the run is over, and tells what was seen of it. */
+  /**
+   * Restores the network to its state before the run, and returns the pod and link evidence. Call it after the run has
+   * ended.
+   */
   async end(): Promise<{ readonly members: WatchedPods; readonly network: NetworkEvidence | undefined }> {
     await this.done;
     await releaseUnstarted({ ...this.#dependencies, spec: this.#spec, over: this.#course.over }, this.#state.faults);
@@ -132,7 +138,7 @@ export class ScheduledFaults {
         event: when && { fromMs: measureAtMs, come: () => events.until(when, measureAtMs, limitMs, over) },
       };
     };
-    const changes = new OneAfterTheOther(); // of members, however long each takes
+    const changes = new OneAfterTheOther(); // Membership changes and upgrades run one at a time.
     const running = faults.map(async (fault) => {
       const kept = this.#state.faults.find(({ index }) => index === fault.index) ?? noEvidence(fault, 0);
       const earlier = kept.actedAtMs === null ? undefined : kept;
@@ -145,7 +151,8 @@ export class ScheduledFaults {
       else if ("program" in fault) {
         await changes.do(() => upgrade(fault, times, { ...context, kubernetes, outgrown }, earlier));
       } else if ("request" in fault) {
-        const { sendRequest } = await import("./faults/request.ts"); // it loads the expression library
+        // The import is lazy because it loads the expression library.
+        const { sendRequest } = await import("./faults/request.ts");
         await sendRequest(fault, times, context, earlier);
       } else if ("links" in fault) await carryOutOnLinks(fault, times, { ...context, links: this.#links }, earlier);
       else {
@@ -158,7 +165,7 @@ export class ScheduledFaults {
     await Promise.all([...running, atBlocks.then(() => heights?.end())]);
   }
 
-  /** Has the profile's shapes on the links just before the load begins, after a look at the links as they are. */
+  /** Applies the link profile just before the load starts, so that the unmodified links are measured first. */
   async #shapeLinks(startAtMs: number): Promise<void> {
     const { over } = this.#course;
     const leftMs = startAtMs - shapingMs - this.#dependencies.now();
@@ -176,7 +183,10 @@ export class ScheduledFaults {
     await this.#course.save();
   };
 
-  /** Leaves the network with as many members as the run began with; the watch over them goes on if this takes long. */
+  /**
+   * Restores the number of members that the run started with. If this times out, the membership controller finishes the
+   * change.
+   */
   async #restoreMembers(): Promise<void> {
     const { members } = this.#dependencies;
     if (members === undefined || this.#spec.members === undefined) return;
@@ -192,7 +202,11 @@ function keep({ faults }: RunState, evidence: FaultEvidence): void {
   faults[faults.findIndex(({ index }) => index === evidence.index)] = structuredClone(evidence);
 }
 
-/** Does what the faults of a run need before the load. @returns why the run cannot start; undefined if it can */
+/**
+ * Runs the setup that faults need before the load.
+ *
+ * @returns the reason why the run cannot start, or undefined if it can
+ */
 export async function prepareFaults(
   spec: RunSpec,
   state: RunState,

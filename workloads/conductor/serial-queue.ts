@@ -1,4 +1,4 @@
-/** Does one thing after the other, in the order in which they are asked for; a failure is its caller's alone. */
+/** Runs tasks one at a time in the order of submission. A failed task rejects only its own promise. */
 export class OneAfterTheOther {
   #last: Promise<unknown> = Promise.resolve();
 

@@ -19,12 +19,12 @@ import { isRunToken } from "./token.ts";
 
 export interface ServerOptions {
   readonly runs: Runs;
-  /** Absent where the members of the network cannot change while it serves. */
+  /** Undefined if the network cannot be resized while it runs. */
   readonly members: Members | undefined;
   readonly runKey: string;
   readonly kubernetes: Pick<Kubernetes, "kubelets">;
   readonly now: () => number;
-  /** Time a worker waits at the barrier before it is told to ask again. */
+  /** The long-poll timeout of a join request. After it, the worker must send the request again. */
   readonly joinPollMs: number;
 }
 
@@ -34,7 +34,7 @@ type RunContext = Context<{ Variables: Variables }>;
 const runPath = "/v1/runs/:run{[a-z0-9][a-z0-9-]{0,47}}";
 const digestPattern = /^[0-9a-f]{64}$/;
 
-/** The conductor's HTTP interface, as schema/run/spec.ts and schema/actions/membership-api.ts describe it. */
+/** Creates the conductor's HTTP API, which schema/run/spec.ts and schema/actions/membership-api.ts specify. */
 export function createServer({
   runs,
   members,

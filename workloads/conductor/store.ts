@@ -20,15 +20,15 @@ const workerStateSchema = z.strictObject({
   doneAtMs: z.number().nullable(),
 });
 
-/** State of a run that survives a restart of the conductor. */
+/** The state of a run that survives a conductor restart. */
 export const runStateSchema = z.strictObject({
   firstJoinAtMs: z.number().nullable(),
   startAtMs: z.number().nullable(),
   workers: z.array(workerStateSchema),
   faults: z.array(faultEvidenceSchema),
-  /** Pods of the network so far; absent in states of older conductors. */
+  /** The network's pods seen so far. State files from older conductors lack this field. */
   pods: z.array(podRecordSchema).default([]),
-  /** It was broken off; absent in states of older conductors. */
+  /** Whether the run was aborted. State files from older conductors lack this field. */
   stopped: z.boolean().default(false),
   /** Why the load was ended during the warm-up. */
   endedInWarmUp: z.string().optional(),
@@ -54,10 +54,10 @@ export interface KeptFile {
   readonly sha256: string;
 }
 
-/** Number of complete runs that a volume keeps. */
+/** How many completed runs a volume keeps. */
 export interface Retention {
   readonly keep: number;
-  /** The same while less than `scarceShare` of the volume is free. */
+  /** The number to keep while less than `scarceShare` of the volume is free. */
   readonly keepWhenScarce: number;
   readonly scarceShare: number;
 }
@@ -65,13 +65,13 @@ export interface Retention {
 const partSuffix = ".part";
 
 /**
- * One run's folder on the volume: `state.json`, and `files/` with what is delivered. Every file appears whole or not at
- * all, and stays as it is.
+ * One run's folder on the volume: `state.json`, and `files/` with the uploaded files. Every file appears atomically,
+ * and files in `files/` are never modified.
  */
 export class RunStore {
   readonly #folder: string;
   readonly #writes = new OneAfterTheOther();
-  /** The write of the state that has not begun yet. */
+  /** The next state write, which has not started yet. */
   #queued: { state: RunState; readonly written: Promise<void> } | undefined;
   #parts = 0;
 
@@ -79,16 +79,17 @@ export class RunStore {
     this.#folder = join(dataFolder, "runs", run);
   }
 
-  /** Names of the runs that have a folder. */
+  /** Returns the names of the runs that have a folder. */
   static async runs(dataFolder: string): Promise<string[]> {
     await mkdir(join(dataFolder, "runs"), { recursive: true });
     return await readdir(join(dataFolder, "runs"));
   }
 
   /**
-   * Complete runs the volume need not keep, oldest first by their start. A run whose state cannot be read is left alone.
+   * Returns the completed runs that exceed the retention limit, oldest first. Runs whose state cannot be read are never
+   * returned.
    *
-   * @param besides A run that is not counted.
+   * @param excluded A run that is not counted
    */
   static async expendable(dataFolder: string, retention: Retention, besides: string): Promise<string[]> {
     const complete: { name: string; startAtMs: number }[] = [];
@@ -106,7 +107,7 @@ export class RunStore {
       .map(({ name }) => name);
   }
 
-  /** Removes all of the run from the volume. */
+  /** Deletes the run's folder. */
   async remove(): Promise<void> {
     await rm(this.#folder, { recursive: true, force: true });
   }
@@ -116,7 +117,7 @@ export class RunStore {
     return text === undefined ? undefined : runStateSchema.parse(JSON.parse(text.toString()));
   }
 
-  /** Writes the state. Calls during a write share the next one, which stores the state that was given last. */
+  /** Writes the state. Calls that arrive during a write are coalesced into one further write of the latest state. */
   saveState(state: RunState): Promise<void> {
     const write = () => {
       const text = JSON.stringify(this.#queued?.state);
@@ -131,23 +132,23 @@ export class RunStore {
     return await readIfThere(this.#pathOf(path));
   }
 
-  /** Path and size of a kept file; undefined when there is none. */
+  /** Returns the location and size of a stored file, or undefined if it does not exist. */
   async locate(path: string): Promise<{ file: string; bytes: number } | undefined> {
     const file = this.#pathOf(path);
     const found = await stat(file).catch(ifMissing);
     return found === undefined || !found.isFile() ? undefined : { file, bytes: found.size };
   }
 
-  /** Keeps a text under a path; the same text again is welcome, another is refused. */
+  /** Stores text under a path. Storing the same text again succeeds, and different text is rejected. */
   async keepText(path: string, text: string): Promise<void> {
     const sha256 = createHash("sha256").update(text).digest("hex");
     await this.keep(path, Readable.toWeb(Readable.from([Buffer.from(text)])) as ReadableStream, sha256);
   }
 
   /**
-   * Keeps a file once all of it has arrived and matches its checksum.
+   * Stores a file once it has arrived completely and matches its checksum.
    *
-   * @throws Refused when it does not match, or another content is already kept there
+   * @throws RequestError if the checksum does not match, or the path already has different content
    */
   async keep(path: string, body: ReadableStream, sha256: string): Promise<void> {
     const target = this.#pathOf(path);
@@ -170,7 +171,7 @@ export class RunStore {
     }
   }
 
-  /** A file that grows until {@link finish} keeps it under its path. */
+  /** Returns the path of a temporary file to append to. {@link finish} moves the file to its final path. */
   async growing(path: string): Promise<string> {
     const target = this.#pathOf(path);
     await mkdir(dirname(target), { recursive: true });
@@ -183,7 +184,7 @@ export class RunStore {
     await syncFolder(dirname(target));
   }
 
-  /** Every kept file, by path. */
+  /** Returns all stored files, sorted by path. */
   async list(): Promise<KeptFile[]> {
     const root = join(this.#folder, "files");
     const entries = (await readdir(root, { recursive: true, withFileTypes: true }).catch(ifMissing)) ?? [];
@@ -218,7 +219,7 @@ export class RunStore {
   }
 }
 
-/** Writes a body to a file on the disk itself; its digest. */
+/** Writes a body to a file, flushes it to disk and returns its SHA-256 digest. */
 async function receive(body: ReadableStream, file: string): Promise<string> {
   const hash = createHash("sha256");
   const hashing = new Transform({
@@ -231,7 +232,7 @@ async function receive(body: ReadableStream, file: string): Promise<string> {
   return hash.digest("hex");
 }
 
-/** A renamed file outlives a crash of the machine only once its folder is on the disk. */
+/** Syncs a folder to disk. Without this, a rename may not survive a machine crash. */
 async function syncFolder(folder: string): Promise<void> {
   const handle = await open(folder);
   try {
@@ -245,7 +246,7 @@ async function readIfThere(file: string): Promise<Buffer | undefined> {
   return await readFile(file).catch(ifMissing);
 }
 
-/** True for a write that failed because volume or quota is used up. */
+/** Returns whether a write failed because the volume or the quota is full. */
 export function isFull(error: unknown): boolean {
   return error instanceof Error && "code" in error && (error.code === "ENOSPC" || error.code === "EDQUOT");
 }

@@ -4,8 +4,10 @@ import { runToken } from "../../schema/derived-keys.ts";
 const keyPattern = /^[0-9a-f]{64}$/;
 
 /**
+ * Parses the contents of the run key file.
+ *
  * @returns the key in hex
- * @throws Error when the text is no key: 32 bytes in hex
+ * @throws Error if the text is not 32 bytes in hex
  */
 export function parseRunKey(text: string): string {
   const hex = text.trim();
@@ -15,7 +17,7 @@ export function parseRunKey(text: string): string {
   return hex;
 }
 
-/** Compares in a time that does not depend on where the two differ. */
+/** Returns whether a token is valid for a run, using a constant-time comparison. */
 export function isRunToken(runKey: string, run: string, given: string | undefined): boolean {
   const expected = Buffer.from(runToken(runKey, run));
   const found = Buffer.from(given ?? "");

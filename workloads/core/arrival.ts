@@ -6,11 +6,12 @@ type Arrival = RunSpec["arrival"];
 export type OpenArrival = Extract<Arrival, { kind: "open" }>;
 
 /**
- * The intended times of one worker, µs after the shared start, in order: fixed by schedule, process, seed and worker alone,
- * before anything is sent. Uniform: worker i of n takes every n-th operation, from operation i. Poisson: gaps between a worker's
- * operations are exponential, so that all workers together are Poisson too.
+ * Yields one worker's scheduled send times in order, in µs after the shared start. They depend only on the schedule,
+ * the arrival process, the seed and the worker. With uniform arrivals, worker i of n sends every nth operation,
+ * starting at operation i. With Poisson arrivals, each worker's gaps are exponentially distributed, so the combined
+ * load is also Poisson.
  *
- * @param durationUs Times are below it.
+ * @param durationUs The exclusive upper bound for the times
  */
 export function* intendedTimes(
   arrival: OpenArrival,
@@ -27,10 +28,10 @@ export function* intendedTimes(
   }
 }
 
-/** Keeps the draws for gaps apart from those for operations and keys. */
+/** The random stream ID that makes the gaps independent of the choice of operations and keys. */
 const arrivalStream = 0x6172;
 
-/** Users of one worker of a closed arrival; they differ by at most one between workers. */
+/** Returns one worker's share of the users in a closed model. Shares differ by at most one. */
 export function usersOf(users: number, worker: number, workers: number): number {
   return Math.floor(users / workers) + (worker < users % workers ? 1 : 0);
 }

@@ -1,13 +1,13 @@
 import { performance } from "node:perf_hooks";
 
-/** Time as the core sees it: µs since 1970, never going back. Tests put a virtual one in its place. */
+/** A monotonic clock in µs since the Unix epoch. Tests substitute a virtual clock. */
 export interface Clock {
   nowUs(): number;
-  /** Calls back once at that time, or as soon after it as can be; the result cancels it. */
+  /** Calls `callback` once at `atUs`, or as soon as possible afterwards. Returns a function that cancels the call. */
   schedule(atUs: number, callback: () => void): () => void;
 }
 
-/** The machine's monotonic clock, pinned to the wall clock once, when the process started. */
+/** The machine's monotonic clock, anchored to the wall clock at process start. */
 export const systemClock: Clock = {
   nowUs: () => (performance.timeOrigin + performance.now()) * 1000,
   schedule: (atUs, callback) => {
@@ -16,12 +16,15 @@ export const systemClock: Clock = {
   },
 };
 
-/** Wall clock minus monotonic clock, ms: constant unless somebody sets the time, or the machine sleeps. */
+/**
+ * Returns the wall clock minus the monotonic clock, in ms. It is constant unless the system time is set or the machine
+ * sleeps.
+ */
 export function wallLeadMs(): number {
   return Date.now() - systemClock.nowUs() / 1000;
 }
 
-/** The conductor's clock, seen through this machine's: `offsetUs` is this clock minus the conductor's. */
+/** Returns a clock that shows the conductor's time. `offsetUs` is the local clock minus the conductor's clock. */
 export function shiftedClock(clock: Clock, offsetUs: number): Clock {
   return {
     nowUs: () => clock.nowUs() - offsetUs,
@@ -29,7 +32,7 @@ export function shiftedClock(clock: Clock, offsetUs: number): Clock {
   };
 }
 
-/** Resolves at that time, or at once when the signal aborts. */
+/** Resolves at `atUs`, or immediately when the signal aborts. */
 export function sleepUntil(clock: Clock, atUs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal?.aborted === true) {

@@ -15,7 +15,7 @@ import {
 } from "../../schema/run/spec.ts";
 import { systemClock } from "./clock.ts";
 
-/** The conductor refused or could not be reached for as long as it makes sense to try. */
+/** The conductor rejected a request, or was unreachable until the retry deadline. */
 export class ConductorError extends Error {
   constructor(message: string, options?: ErrorOptions) {
     super(message, options);
@@ -39,15 +39,18 @@ export interface ClockOffset {
 const exchanges = 12;
 const answerLimitMs = 30_000;
 const retryPauseMs = 300;
-/** On a busy machine a conductor can miss its readiness checks, and its Service then leads nowhere for some seconds. */
+/**
+ * How long to retry a clock exchange. On a busy machine the conductor can fail its readiness probe, which leaves its
+ * Service without endpoints for several seconds.
+ */
 const exchangeLimitMs = 60_000;
-/** The conductor's volume is full: asking again within a run does not make it emptier. */
+/** The status for a full conductor volume. It is not retried, because no space is freed during a run. */
 const insufficientStorage = 507;
-/** The run is over. */
+/** The status for a run that has ended. */
 const gone = 410;
 
 type Options = Pick<Dispatcher.RequestOptions, "method"> & {
-  /** Made anew for each attempt. */
+  /** Creates the body. Called again for each attempt. */
   readonly body?: () => string | NodeJS.ReadableStream;
   readonly headers?: Readonly<Record<string, string>>;
 };
@@ -57,7 +60,7 @@ interface Reply {
   readonly body: string;
 }
 
-/** One worker's side of the conductor's HTTP interface (schema/run/spec.ts). */
+/** A worker's client for the conductor's HTTP API (schema/run/spec.ts). */
 export class ConductorClient {
   readonly #place: ConductorPlace;
   readonly #agent = new Agent({ connections: 4, headersTimeout: answerLimitMs, bodyTimeout: answerLimitMs });
@@ -67,10 +70,10 @@ export class ConductorClient {
   }
 
   /**
-   * Waits at the barrier until every worker is there.
+   * Waits at the start barrier until every worker has joined.
    *
-   * @returns the shared start instant, ms on the conductor's clock
-   * @throws ConductorError when the run is refused, over, or the conductor stays away for `limitMs`
+   * @returns the shared start time, in ms on the conductor's clock
+   * @throws ConductorError if the run is rejected or has ended, or the conductor is unreachable for `limitMs`
    */
   async join(
     who: { readonly pod: string; readonly node: string },
@@ -93,7 +96,7 @@ export class ConductorClient {
     }
   }
 
-  /** The offset between the two clocks, from the exchange with the shortest round trip of twelve. */
+  /** Measures the offset to the conductor's clock. Returns the reading with the shortest round trip out of twelve. */
   async clockOffset(signal: AbortSignal): Promise<ClockOffset> {
     let best: ClockOffset | undefined;
     for (let exchange = 0; exchange < exchanges; exchange += 1) {
@@ -108,12 +111,12 @@ export class ConductorClient {
     return best;
   }
 
-  /** Time the conductor takes to tell the time, its own share left out. */
+  /** Measures the round trip to the conductor, excluding the conductor's processing time. */
   async roundTripMs(signal: AbortSignal): Promise<number> {
     return (await this.#exchangeTime(signal)).roundTripMs;
   }
 
-  /** One exchange of four time stamps, as NTP's (RFC 5905, section 8). */
+  /** Performs one NTP-style exchange of four timestamps (RFC 5905, section 8). */
   async #exchangeTime(signal: AbortSignal): Promise<ClockOffset> {
     return await this.#retry("time", exchangeLimitMs, signal, async () => {
       const sentMs = systemClock.nowUs() / 1000;
@@ -129,9 +132,9 @@ export class ConductorClient {
   }
 
   /**
-   * Reports progress once; a report that does not arrive is logged and left at that, the next one follows soon.
+   * Sends one progress report. A failed report is logged and not retried, because the next one follows soon.
    *
-   * @returns false when the run is over, and nobody waits for this worker any more
+   * @returns false if the run has ended and the worker should stop
    */
   async progress(progress: Progress): Promise<boolean> {
     try {
@@ -150,7 +153,7 @@ export class ConductorClient {
     }
   }
 
-  /** Delivers a file; it is on the conductor's volume, checked, when this returns. */
+  /** Uploads a file. When this returns, the file is stored on the conductor's volume and its checksum is verified. */
   async deliver(name: string, file: string, limitMs: number): Promise<void> {
     const { size } = await stat(file);
     await this.#ask(`files/${name}`, limitMs, undefined, {
@@ -160,7 +163,7 @@ export class ConductorClient {
     });
   }
 
-  /** The run's faults, and what has been seen of them. */
+  /** Returns the evidence collected so far for the run's faults. */
   async faults(limitMs: number): Promise<readonly FaultEvidence[]> {
     const reply = await this.#ask("status", limitMs, undefined, { method: "GET" });
     return runStatusSchema.parse(JSON.parse(reply.body)).faults;
@@ -174,7 +177,10 @@ export class ConductorClient {
     await this.#agent.destroy();
   }
 
-  /** Repeats while the conductor is away or answers 5xx, a full volume excepted; any other refusal ends it. */
+  /**
+   * Sends a request. Retries if the conductor is unreachable or returns a 5xx status other than 507. Any other error
+   * status throws.
+   */
   async #ask(what: string, limitMs: number, signal: AbortSignal | undefined, options: Options): Promise<Reply> {
     return await this.#retry(what, limitMs, signal, async () => {
       const limit = AbortSignal.timeout(answerLimitMs);
@@ -190,7 +196,7 @@ export class ConductorClient {
     });
   }
 
-  /** Repeats what fails because the conductor is away for a moment; a ConductorError ends it. */
+  /** Retries a function until it succeeds or `limitMs` passes. A ConductorError is not retried. */
   async #retry<Result>(
     what: string,
     limitMs: number,

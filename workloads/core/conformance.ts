@@ -3,17 +3,17 @@ import { extname } from "node:path";
 import { InputError, messageOf } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 
-/** A rule of a system's interface, and how a server keeps it or not. */
+/** The result of checking a server against one rule of a system's interface. */
 export interface Finding {
   readonly rule: string;
-  /** Absent when it is kept. */
+  /** How the server violates the rule. Undefined if it conforms. */
   readonly problem?: string;
 }
 
 /**
- * Holds a server against all rules.
+ * Checks a server against all conformance rules of a system.
  *
- * @param parameters Those of an experiment's runs, where it is the experiment that has the rules
+ * @param parameters The run parameters, for systems whose rules come from the experiment
  */
 export type CheckServer = (
   url: string,
@@ -21,7 +21,7 @@ export type CheckServer = (
   parameters?: RunSpec["parameters"],
 ) => Promise<readonly Finding[]>;
 
-/** Tries each rule on a server, or what asks it; a rule that throws is not kept. */
+/** Runs each rule against a server or a client for it. A rule that throws is reported as violated. */
 export async function checkRules<Server>(
   rules: Readonly<Record<string, (server: Server) => Promise<void>>>,
   server: Server,
@@ -37,9 +37,9 @@ export async function checkRules<Server>(
 }
 
 /**
- * Loads the rules of a system by their place, `workloads/<system>/conformance.ts`.
+ * Loads the conformance rules of a system from `workloads/<system>/conformance.ts`.
  *
- * @throws InputError when the system has none
+ * @throws InputError if the system has no rules
  */
 export async function loadConformance(system: string): Promise<CheckServer> {
   const folder = new URL("../", import.meta.url);

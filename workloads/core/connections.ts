@@ -1,13 +1,16 @@
 import type { Exchange } from "./exchange.ts";
 import { Connection } from "./http-connection.ts";
 
-/** Being opened at a time: a member that is short of CPU must not be loaded further with connecting. */
+/**
+ * The maximum number of connections being opened at a time, so that connecting does not add load to a CPU-starved
+ * member.
+ */
 const mostOpening = 8;
 
 /**
- * The connections to one member: a bounded number, with one request at a time each. A request takes whichever is free
- * first, an old one or a new one. A late answer does not end a connection: an overloaded network would be loaded
- * further with connecting.
+ * A bounded pool of connections to one member, each carrying one request at a time. A request uses the first connection
+ * that becomes available, existing or new. A late response does not close its connection, because reconnecting would
+ * add load to an overloaded network.
  */
 export class Connections {
   readonly #url: URL;
@@ -17,7 +20,7 @@ export class Connections {
   readonly #waiting: Exchange[] = [];
   #opening = 0;
   #answeredMs = Number.NEGATIVE_INFINITY;
-  /** The last attempt to connect failed; only a probe tries again. */
+  /** Whether the last connection attempt failed. Only a health probe then tries to connect again. */
   #unreachable = false;
   #closed = false;
 
@@ -31,7 +34,10 @@ export class Connections {
     this.#serve();
   }
 
-  /** Sends before all others, over a new connection: those on which nobody waits may lead to a process that is gone. */
+  /**
+   * Sends a request ahead of the queue on a new connection. Idle and abandoned connections are closed, because their
+   * peer may be dead.
+   */
   sendAnew(exchange: Exchange): void {
     const unwanted = [...this.#busy].flatMap(([{ givenUp }, connection]) => (givenUp ? [connection] : []));
     for (const connection of [...this.#free.splice(0), ...unwanted]) {
@@ -41,7 +47,7 @@ export class Connections {
     void this.#open();
   }
 
-  /** Takes back the connection of a request that has ended. */
+  /** Returns the connection of a finished request to the pool, or closes it if it cannot be reused. */
   release(exchange: Exchange): void {
     const connection = this.#busy.get(exchange);
     this.#busy.delete(exchange);
@@ -98,7 +104,7 @@ export class Connections {
     }
   }
 
-  /** A free connection was closed by the member, or for want of use. */
+  /** Removes an idle connection that the member or the idle timeout has closed. */
   #forget(connection: Connection): void {
     const place = this.#free.indexOf(connection);
     if (place !== -1) {

@@ -5,227 +5,259 @@ import type { Answer, MemberRequest } from "./exchange.ts";
 import type { Random } from "./random.ts";
 import type { Tables } from "./tables.ts";
 
-/** Context of one operation. */
+/** The context of one operation. */
 export interface OperationContext {
-  /** Number of this operation in its worker; never used twice in a run. */
+  /** The operation's sequence number, unique within its worker for the whole run. */
   readonly sequence: number;
-  /** For every choice the operation makes: the same for the same seed, worker and place in the schedule. */
+  /**
+   * The random source for all choices of the operation. It depends only on the seed, the worker and the position in the
+   * schedule.
+   */
   readonly random: Random;
-  /** To be sent along with every request it makes: the trace context where it is traced, else nothing. */
+  /** Headers to send with every request of the operation: the trace context if it is traced, and otherwise none. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Given by the outcome that asked for this operation, see {@link Outcome.next}; absent for all others. */
+  /** For a follow-up operation, the subject from {@link Outcome.next}. Undefined for all other operations. */
   readonly subject?: unknown;
-  /** The time from the start of the warm-up until the operation was sent; absent outside a load. */
+  /** The time from the start of the warm-up until the operation was sent. Undefined outside the load. */
   readonly elapsedMs?: number;
-  /** Rest of its time-out, in ms; the operation must settle by the end of it. */
+  /** Returns the time left until the timeout, in ms. The operation must settle before then. */
   remainingMs(): number;
 }
 
-/** Operations that depend on an answer, such as looking up what was just published. */
+/** Operations that depend on a response, such as looking up a record that was just published. */
 export interface FollowUp {
-  /** Time between the answer and these operations, which are sent all at once. */
+  /** The delay between the response and the follow-up operations, which are all sent at once. */
   readonly afterMs: number;
   readonly operation: string;
-  /** One operation each. */
+  /** One follow-up operation is sent for each subject. */
   readonly subjects: readonly unknown[];
 }
 
-/** Result of a read. */
+/** The result of a read. */
 export interface ReadEffect {
   readonly key: string;
-  /** Null where the key was absent. */
+  /** The value read, or null if the key did not exist. */
   readonly value: string | null;
 }
 
-/** A write as the checks of lost writes and of histories see it. */
+/** A write, as input to the lost-write and linearizability checks. */
 export interface WriteEffect {
   readonly key: string;
-  /** Null for a delete. */
+  /** The value written, or null for a delete. */
   readonly value: string | null;
   /**
-   * An attempt before the last one may still take effect at any time, because what became of it is not known. Then this
-   * value stays a possible one for ever, even though the write was acknowledged.
+   * Whether an earlier attempt has an unknown outcome and may still take effect at any time. The value then remains a
+   * possible value of the key indefinitely, even though the write was acknowledged.
    */
   readonly lingering: boolean;
-  /** It failed, and no attempt can have taken effect or still will. */
+  /** True if the write failed and no attempt can have taken effect or can still do so. */
   readonly refused?: boolean;
   /**
-   * Its key was chosen so that whether it is written again does not depend on when this write was: what is read back is a fair
-   * sample of all writes. See `SampledKeys`. Absent: the key tells as much if nothing else was written to it.
+   * Whether the write belongs to the unbiased read-back sample: the chance that its key is overwritten does not depend
+   * on when the write happened. See `SampledKeys`. If undefined, the write qualifies when it is the only write to its
+   * key.
    */
   readonly sampled?: boolean;
-  /** It was sent close to the time of a fault, so its key is read back before all others. See `GuardedKeys`. */
+  /** True if the write was sent close to the time of a fault. Its key is then read back first. See `GuardedKeys`. */
   readonly isNearFault?: true;
-  /** It can take effect only where all earlier writes of its key did, so that reading it back shows them all. */
+  /**
+   * True if the write can take effect only after all earlier writes to its key, so that reading it back confirms them
+   * all.
+   */
   readonly cumulative?: true;
 }
 
-/** Result of an operation. It never throws for what the network does; exceptions are defects and end the run. */
+/**
+ * The result of an operation. Network failures are reported here and never thrown. An exception is a bug and ends the
+ * run.
+ */
 export interface Outcome {
   readonly ok: boolean;
-  /** Reason of a failure, as a short stable word; absent exactly when `ok`. */
+  /** A short, stable error code. Defined exactly when `ok` is false. */
   readonly code?: string;
-  /** Reason of a failure for people. Absent: the error message in `answer`. Results keep the most common ones. */
+  /**
+   * A human-readable failure message. The default is the error message in `answer`. The results keep the most common
+   * messages.
+   */
   readonly message?: string;
-  /** Body of the answer to a failed operation. Results keep the start of one example for each message. */
+  /** The response body of a failed operation. The results keep the start of one example per message. */
   readonly answer?: string;
-  /** Ordinal of the member that answered, or was tried, last. */
+  /** The ordinal of the last member that responded or was tried. */
   readonly endpoint: number;
-  /** Members tried. */
+  /** The number of members tried. */
   readonly attempts: number;
-  /** The write that it made or tried to make. */
+  /** The write that the operation performed or attempted. */
   readonly write?: WriteEffect;
-  /** Result of its read; there when it succeeded and was promised the latest value. */
+  /** The result of the read. Set if the read succeeded and the system guarantees the latest value. */
   readonly read?: ReadEffect;
   /**
-   * Time from states that only this system has to the answer, ms; by the names in `times` of the
-   * system's definition.
+   * The time from each system-specific intermediate state to the response, in ms. The keys are the names in `times` of
+   * the system's definition.
    */
   readonly earlierMs?: Readonly<Record<string, number>>;
-  /** Name under which feeds show what was written; there when it was acknowledged and the system has feeds. */
+  /**
+   * The ID under which the write appears in the members' event feeds. Set if the write was acknowledged and the system
+   * has feeds.
+   */
   readonly event?: string;
-  /** How the submitted transaction appears in blocks; also set for a failed operation if it is known. */
+  /** The ID under which the submitted transaction appears in blocks. Also set for a failed operation if it is known. */
   readonly transaction?: string;
-  /** Sent because of this answer. A user's next turn begins when they are answered, too. */
+  /**
+   * Follow-up operations to send after this response. In a closed model, the user also waits for them before its next
+   * operation.
+   */
   readonly next?: FollowUp;
 }
 
-/** Receives the content of one delivery of a feed. */
+/** Receives the contents of one batch from a member's event feed. */
 export interface FeedDelivery {
   /**
-   * The feed flows. `whole`: whatever happened at the member since the last stream broke off, or before this one when
-   * it is the first, will be told; otherwise events may have been missed.
+   * Called when the stream is open. `isComplete` is true if the stream will deliver every event since the previous
+   * stream ended, or all earlier events if it is the first stream. Otherwise events may have been missed.
    */
   opened(whole: boolean): void;
   /**
-   * The event shows at the member.
+   * Reports that an event is visible on the member.
    *
-   * @param memberUs When it came to show there by the member's own clock, µs since 1970, if it says.
-   * @param replayed It happened before this stream was opened, so that the time of arrival says little.
+   * @param memberUs When the event became visible by the member's clock, in µs since the Unix epoch, if the member
+   * reports it
+   * @param replayed Whether the event predates this stream, in which case its arrival time is not meaningful
    */
   seen(event: string, memberUs?: number, replayed?: boolean): void;
   /**
-   * Every event of which this is true shows at the member, and goes on to. For members that tell how far they are
-   * instead of each event. `replayed` as for `seen`.
+   * Reports that all events for which `covers` is true are visible on the member and stay visible. Use it for members
+   * that report their position instead of individual events. `replayed` has the same meaning as in `seen`.
    */
   caughtUp(covers: (event: string) => boolean, replayed?: boolean): void;
-  /** Place at which the next stream is to go on. */
+  /** Reports the cursor from which the next stream should resume. */
   reached(cursor: string): void;
 }
 
-/** One member's feed as its connector sees it. */
+/** One member's event feed, as passed to its connector. */
 export interface MemberFeed {
   readonly endpoint: Endpoint;
-  /** Place that the last stream had reached; null when there was none, or the system has no such places. */
+  /** The cursor that the previous stream reached. Null if there was no previous stream or the system has no cursors. */
   readonly cursor: string | null;
-  /** Takes what arrived at one moment: all of it gets the time of the call, and its cost is counted. */
+  /**
+   * Processes one batch of events. All of them are timestamped with the time of this call, and the processing time is
+   * measured.
+   */
   delivered(take: (delivery: FeedDelivery) => void): void;
 }
 
-/** Read back instead of a value: by the system's own rules for conflicts the last acknowledged write was set aside. */
+/**
+ * Returned by `readBack` instead of a value if the system's conflict resolution discarded the last acknowledged write.
+ */
 export const overruled = Symbol("overruled");
 
-/** Both resolve early when the run is stopped. */
+/** The start and end of the measure phase. Both promises resolve early if the run is stopped. */
 export interface MeasurePhase {
-  /** When they will, ms since 1970 on the conductor's clock. */
+  /** The planned start (`fromMs`) and end (`toMs`), in ms since the Unix epoch on the conductor's clock. */
   readonly fromMs: number;
   readonly toMs: number;
   readonly begun: Promise<void>;
   readonly ended: Promise<void>;
 }
 
-/** The client of one system, in one worker. */
+/** The client for one system in one worker. */
 export interface Connector {
   readonly operations: Readonly<Record<string, (context: OperationContext) => Promise<Outcome>>>;
   /** Values that are removed from failure messages, in addition to the network's credentials. */
   readonly secrets?: readonly string[];
-  /** Operations that are sent only when an outcome asks for them; the load draws from the others. */
+  /** The operations that are sent only as follow-ups. The load generator chooses among the remaining operations. */
   readonly followUps?: readonly string[];
-  /** The request that does most of an operation, for views that know requests only. */
+  /** The main HTTP request of each operation, for reports that are organized by request. */
   readonly requests?: Readonly<Record<string, { readonly method: string; readonly path: string }>>;
   /**
-   * Reads a key's final value linearizably, null when it is absent; there when the system can be checked for lost
-   * writes.
+   * Reads a key's final value linearizably. Returns null if the key does not exist. Define it if the system can be
+   * checked for lost writes.
    *
-   * @throws Error when it cannot be read now; it is asked again.
+   * @throws Error if the key cannot be read now. The read is then retried.
    */
   readBack?(key: string): Promise<string | null | typeof overruled>;
   /**
-   * The same where each member can be asked: its own answer, which may be old. Then nothing calls `readBack`, and writes that only
-   * some members have are counted apart from lost ones.
+   * Reads a key from one member, which may return a stale value. If this is defined, `readBack` is not called, and
+   * writes that only some members have are counted separately from lost writes.
    *
-   * @param member Its ordinal
-   * @throws Error when this member does not tell now, such as one that sends its clients to the leader
+   * @param member The member's ordinal
+   * @throws Error if the member cannot serve the read now, for example because it redirects clients to the leader
    */
   readBackAt?(key: string, member: number): Promise<string | null>;
   /**
-   * Follows the feed of one member over one stream, as long as it flows; the core calls again when it has ended. Only
-   * events that this worker's operations name need be told, others may be. Where a system has feeds, time-to-replicate
-   * can be measured.
+   * Reads one member's event feed until the stream ends. The driver then calls it again. Only events from this worker's
+   * operations must be reported, and others are allowed. Replication time can be measured only for systems that define
+   * this.
    *
-   * @throws Error saying why the stream could not be had or broke off.
+   * @throws Error if the stream cannot be opened or is interrupted
    */
   observe?(feed: MemberFeed, signal: AbortSignal): Promise<void>;
   /**
-   * These three measure what only this system has, by the names in `metrics` of its definition. Before the workers meet,
-   * and once the load is over, it may take as long as `timeAroundLoad` there says.
+   * `measureBefore`, `measureDuring` and `measureAfter` return system-specific metrics, keyed by the names in `metrics`
+   * of the system's definition. Before the workers join and after the load, they may take as long as `timeAroundLoad`
+   * in the definition allows.
    *
-   * @param faults Asks what was seen of the run's faults.
+   * @param faults Fetches the evidence of the run's faults
    */
   measureBefore?(stop: AbortSignal): Promise<Measurements>;
   measureDuring?(phase: MeasurePhase): Promise<Measurements>;
   measureAfter?(stop: AbortSignal, faults: () => Promise<readonly FaultEvidence[]>): Promise<Measurements>;
-  /** After these: the tables that the system's definition names. */
+  /** Returns the tables that the system's definition declares. Called after the `measure` methods. */
   tables?(): Promise<Tables>;
   close(): Promise<void>;
 }
 
 export interface ConnectOptions {
   readonly worker: number;
-  /** Folder with a file for each key of the network's credentials; absent where the network gives none. */
+  /** The folder with one file per key of the network's credentials. Undefined if the network has no credentials. */
   readonly credentials?: string | undefined;
 }
 
-/** A member of a network as it sees itself. */
+/** The state that a member reports about itself. */
 export interface Member {
   readonly pod: string;
   readonly ordinal: number;
   readonly role: string;
-  /** Pod it takes for the leader; null when it knows none; absent where the system has no leader. */
+  /**
+   * The pod that the member considers the leader. Null if it knows no leader, and undefined if the system has no
+   * leaders.
+   */
   readonly leader?: string | null;
-  /** Number of members as it knows them; absent where these never change. */
+  /** The number of members according to this member. Undefined if the membership is fixed. */
   readonly members?: number;
 }
 
-/** The members of a network as one of them knows them; ordinals. */
+/** The membership of a network according to one member, as ordinals. */
 export interface Group {
   readonly members: readonly number[];
-  /** The change that is under way, and what it waits for where that is known. */
+  /** The membership change in progress, and what it is waiting for if that is known. */
   readonly change: { readonly members: readonly number[]; readonly waitsFor: string | null } | null;
-  /** A majority of these members stands behind it: the next ones can be agreed on, and nobody else is needed. */
+  /**
+   * Whether a majority of these members confirms this membership, so that they can agree on the next change without
+   * other members.
+   */
   readonly isAgreed: boolean;
-  /** The same for people and programs in the cluster: data of a ConfigMap. */
+  /** The membership as ConfigMap data, for users and other programs in the cluster. */
   readonly record: Readonly<Record<string, string>>;
 }
 
-/** A request of users that is tried once, to show whether an experiment describes it rightly. */
+/** A user-defined request that is sent once to check that the experiment describes it correctly. */
 export interface Trial {
-  /** Its name in the experiment. */
+  /** The request's name in the experiment. */
   readonly name: string;
   readonly port: number;
   readonly request: MemberRequest;
   /**
-   * Says what the answer means.
+   * Returns a description of how the response is interpreted.
    *
-   * @throws Error saying why it means a failure
+   * @throws Error if the response counts as a failure
    */
   readonly meaning: (answer: Answer) => string;
 }
 
-/** A member answered, but not with what was asked for. For example, it refused the request. */
+/** A member responded, but not with the requested data. For example, it rejected the request. */
 export class UnreadableAnswer extends Error {}
 
-/** A member answered that it has no block at a height. The height may be empty, pruned, or not yet indexed. */
+/** A member reported that it has no block at a height. The height may be empty, pruned, or not yet indexed. */
 export class NoBlock extends UnreadableAnswer {}
 
 /** A block as a member returned it. */
@@ -236,30 +268,36 @@ export interface Block {
   readonly transactions: readonly string[];
 }
 
-/** Reads the chain of one member at a time. Each function throws {@link UnreadableAnswer}, or another error if there is no answer. */
+/**
+ * Reads the chain from one member at a time. Each function throws {@link UnreadableAnswer}, or another error if there
+ * is no response.
+ */
 export interface BlockReader {
   /** Returns the height of the latest block. */
   head(member: Endpoint): Promise<number>;
-  /** Returns the height of the latest final block. It is absent if blocks become final at a fixed depth. */
+  /** Returns the height of the latest final block. Undefined if blocks become final at a fixed depth. */
   final?(member: Endpoint): Promise<number>;
-  /** @throws NoBlock if the member has no block at that height */
+  /** @throws NoBlockError if the member has no block at that height */
   block(member: Endpoint, height: number): Promise<Block>;
 }
 
 /** The exports of `workloads/<system>/connector.ts`. */
 export interface ConnectorModule {
-  /** What `orrery doctor` tries at a member; absent where no experiment describes requests. */
+  /**
+   * Returns the requests that `orrery doctor` tries on a member. Undefined if the system has no user-defined requests.
+   */
   trials?(parameters: RunSpec["parameters"]): readonly Trial[];
   connect(spec: RunSpec, options: ConnectOptions): Promise<Connector>;
   /** Returns a reader for the members' blocks, for systems with `hasBlocks`. It needs no clean-up. */
   blocks?(parameters: RunSpec["parameters"]): BlockReader | undefined;
   /**
-   * Asks one member for its role and its leader; undefined when it does not answer within a short time, or is
-   * no member now.
+   * Queries one member for its role and its leader. Returns undefined if it does not respond quickly or is not
+   * currently a member.
    *
-   * @param network Every member, to find the pod of the leader it names.
-   * @param parameters Those of the run.
-   * @param reaches Tells if no fault of the run keeps the member from another one's pod now; absent: none does.
+   * @param network All members, used to find the pod of the reported leader
+   * @param parameters The run's parameters
+   * @param reaches Returns whether the member can currently reach another pod despite the run's faults. The default is
+   * true.
    */
   role(
     endpoint: Endpoint,
@@ -268,36 +306,38 @@ export interface ConnectorModule {
     reaches?: (pod: string) => boolean,
   ): Promise<Member | undefined>;
   /**
-   * Has a member leave its neighbours for others, for faults of kind `rewire`.
+   * Disconnects a member from its neighbors and connects it to other peers, for `rewire` faults.
    *
-   * @param over Aborts when the run is over.
-   * @returns whom it is connected to then
-   * @throws Error when it gets no other neighbours
+   * @param over Aborts when the run ends
+   * @returns the new neighbors
+   * @throws Error if the member gets no new neighbors
    */
   rewire?(endpoint: Endpoint, over: AbortSignal): Promise<readonly string[]>;
   /**
-   * Asks a member for the format that it keeps its data in; members with an older one cannot read it. Absent where nobody can
-   * tell, undefined where the member does not.
+   * Queries a member for the version of its data format. Members with an older version cannot read that data. Returns
+   * undefined if the member does not report a version. Omit it if the system has no format versions.
    */
   dataFormat?(endpoint: Endpoint): Promise<number | undefined>;
   /**
-   * Asks who the members are, where that can change while they serve; undefined when nobody answers.
+   * Queries the current membership, for systems that can be resized while they run. Returns undefined if no member
+   * responds.
    *
-   * @param network All that may be members.
+   * @param network All potential members
    */
   group?(network: readonly Endpoint[]): Promise<Group | undefined>;
   /**
-   * Has the members agree that those with the lowest ordinals are the next ones. A change to others is given up if it can be.
+   * Starts a membership change to the `replicas` lowest ordinals. A different change in progress is canceled if
+   * possible.
    *
-   * @throws Error with the reason when they do not agree now; asking again does no harm
+   * @throws Error if the members do not agree now. It is safe to retry.
    */
   resize?(network: readonly Endpoint[], replicas: number): Promise<void>;
 }
 
 /**
- * Loads a system's connector by its place: `workloads/<system>/connector.ts`.
+ * Loads a system's connector from `workloads/<system>/connector.ts`.
  *
- * @throws Error naming the file when there is none or it is not one.
+ * @throws Error if the file does not exist or is not a connector
  */
 export async function loadConnector(system: string): Promise<ConnectorModule> {
   if (!/^[a-z][a-z0-9-]*$/.test(system)) {

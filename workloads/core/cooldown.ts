@@ -12,15 +12,16 @@ export interface Cooldown {
   readonly stop: AbortSignal;
   /** The latest end of the cool-down. */
   readonly limitUs: number;
-  /** The connector measures something after the load, and may rely on the whole cool-down. */
+  /** Whether the connector takes measurements after the load, which may rely on the full cool-down. */
   readonly hasOwnMeasurements: boolean;
-  /** Returns what the conductor has seen of the run's faults. */
+  /** Fetches the evidence of the run's faults from the conductor. */
   faults(): Promise<readonly FaultEvidence[]>;
 }
 
 /**
- * Waits after the last response until the members have had time to recover from the last fault. The built-in checkers then wait for the
- * network themselves. Custom checkers and a connector's own measurements may not, so they get the whole cool-down.
+ * Waits after the last response until the members have had time to recover from the last fault. That is enough for the
+ * built-in checkers, which wait for the network themselves. Custom checkers and connector measurements may not, so they
+ * get the full cool-down.
  *
  * @returns the milliseconds of the cool-down that were not used
  */

@@ -8,21 +8,22 @@ type Supply = NonNullable<WorkerResult["health"]["supply"]>;
 
 const secondUs = 1_000_000;
 
-/** Counters of CPU time at one moment; null where the kernel does not tell. */
+/** A snapshot of CPU time counters. A counter is null if the kernel does not expose it. */
 export interface CpuTimes {
-  /** The main thread could have run and got no CPU, ms: others had it, or a limit of some group held it up. */
+  /** The time that the main thread was runnable but got no CPU, because of contention or a cgroup limit, in ms. */
   readonly waitedMs: number | null;
-  /** The driver's own CPU limit held it up, ms. */
+  /** The time that the driver was throttled by its own CPU limit, in ms. */
   readonly throttledMs: number | null;
-  /** Time of all CPUs of the node, in ticks: all of it, the part nobody wanted, and the part the hypervisor kept. */
+  /** The CPU time of the node in ticks: total, idle, and stolen by the hypervisor. */
   readonly node: { readonly all: number; readonly idle: number; readonly stolen: number } | null;
 }
 
-/** @param root Folder that holds /proc and /sys. */
+/** @param root The folder that contains /proc and /sys */
 export function readCpuTimes(root = "/"): CpuTimes {
   const [, waitedNs] = readText(join(root, "proc/self/schedstat"))?.split(" ") ?? [];
   const line = /^cpu +(.+)$/m.exec(readText(join(root, "proc/stat")) ?? "")?.[1];
-  const ticks = line?.split(" ").slice(0, 8).map(Number); // what follows is in the first two already
+  // The remaining columns (guest time) are already included in the first two.
+  const ticks = line?.split(" ").slice(0, 8).map(Number);
   const [idle = 0, iowait = 0, , , stolen = 0] = ticks?.slice(3) ?? [];
   const throttledSeconds = readCpu(root)?.throttledSeconds;
   return {
@@ -32,7 +33,9 @@ export function readCpuTimes(root = "/"): CpuTimes {
   };
 }
 
-/** Shares of the time between two readings, `forMs` apart. */
+/**
+ * Returns the waiting, throttled, busy and stolen fractions of the time between two readings that are `forMs` apart.
+ */
 export function sharesBetween(
   before: CpuTimes,
   after: CpuTimes,
@@ -51,7 +54,7 @@ export function sharesBetween(
   };
 }
 
-/** Notes second by second whether driver and node had the CPU they wanted. A driver that was held up notes less often. */
+/** Samples once per second whether the driver and its node had enough CPU. A stalled driver produces fewer samples. */
 export async function watchCpuSupply(
   clock: Clock,
   { startUs, fromUs, toUs }: { readonly startUs: number; readonly fromUs: number; readonly toUs: number },
@@ -62,7 +65,7 @@ export async function watchCpuSupply(
   let times = readCpuTimes();
   let loop = performance.eventLoopUtilization();
   while (beganUs < toUs && !stop.aborted) {
-    const seconds = Math.round((beganUs - fromUs) / secondUs) + 1; // rounded: a timer may be a little early
+    const seconds = Math.round((beganUs - fromUs) / secondUs) + 1; // Round, because a timer may fire slightly early.
     await sleepUntil(clock, Math.min(toUs, fromUs + seconds * secondUs), stop);
     const nowUs = clock.nowUs();
     const nowTimes = readCpuTimes();

@@ -2,18 +2,21 @@ import type { LookupAddress } from "node:dns";
 import { lookup } from "node:dns/promises";
 import type { LookupFunction } from "node:net";
 
-/** An answer counts for this long. A pod that is started again has another address, so no longer. */
+/** The lifetime of a cached result. It is short because a replaced pod gets a new address. */
 const freshMs = 1_000;
 
 type LookUpAll = (name: string, options: { readonly all: true }) => Promise<LookupAddress[]>;
 
 interface Known {
   readonly addresses: Promise<LookupAddress[]>;
-  /** Infinity until there is an answer: all who ask meanwhile wait for the same one. */
+  /** The expiry time. It is Infinity while the lookup is pending, so that concurrent callers share the lookup. */
   untilMs: number;
 }
 
-/** Looks each name up at most once a second, for all who connect; that there is no such name is an answer too. */
+/**
+ * Returns a DNS lookup function that resolves each name at most once per second for all callers. Failures are cached
+ * too.
+ */
 export function sharedLookup(lookUp: LookUpAll = lookup, nowMs = () => performance.now()): LookupFunction {
   const names = new Map<string, Known>();
   const ask = (name: string): Known => {

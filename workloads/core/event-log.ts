@@ -10,17 +10,17 @@ type ColumnName = (typeof eventColumns)[number]["name"];
 type ColumnData = Int32Array | BigInt64Array | (string | bigint | null)[];
 type Effect = "once" | "repeated" | "unknown" | "none";
 
-/** Reads and writes of keys: 14 bytes a row. */
+/** The columns for key reads and writes, 14 bytes per row. */
 class Accesses {
-  /** Place in the list of keys, and 1; 0 for none. */
+  /** The index in the key list plus 1, or 0 if there is no key. */
   readonly key = new Uint32Array(chunkRows);
-  /** NaN for none. */
+  /** The hash of the value, or NaN if there is no value. */
   readonly value = new Float64Array(chunkRows).fill(Number.NaN);
-  /** Code of its text, and 1; 0 for none. */
+  /** The string code of the effect plus 1, or 0 if there is no effect. */
   readonly effect = new Uint16Array(chunkRows);
 }
 
-/** Rows of operations, column by column: 24 bytes a row, so that ten million fit into 240 MB. */
+/** A block of operations in columnar form. At 24 bytes per row, ten million operations need 240 MB. */
 class Chunk {
   rows = 0;
   readonly operation = new Uint16Array(chunkRows);
@@ -29,14 +29,17 @@ class Chunk {
   readonly endpoint = new Int16Array(chunkRows);
   readonly attempts = new Uint8Array(chunkRows);
   readonly intendedUs = new Float64Array(chunkRows);
-  /** Since the intended time; 71 minutes at most. */
+  /** The offset from the scheduled time. The maximum is 71 minutes. */
   readonly sentAfterUs = new Uint32Array(chunkRows);
   readonly completedAfterUs = new Uint32Array(chunkRows);
-  /** There once an operation told its key. */
+  /** Allocated when the first operation in this chunk reports a key. */
   accesses: Accesses | undefined;
 }
 
-/** Every operation of one worker; kept in memory, since writing while the load runs would hold up the event loop. */
+/**
+ * The log of all operations of one worker. It stays in memory, because writing during the load would block the event
+ * loop.
+ */
 export class EventLog {
   readonly #worker: number;
   readonly #run: string | undefined;
@@ -46,7 +49,7 @@ export class EventLog {
   readonly #keys: string[] = [];
   readonly #placesOfKeys = new Map<string, number>();
 
-  /** @param run Its values are told from those that an earlier run has left */
+  /** @param run The run ID, used to distinguish this run's values from values left by an earlier run */
   constructor(worker: number, run?: string) {
     this.#worker = worker;
     this.#run = run;
@@ -82,7 +85,7 @@ export class EventLog {
     return this.#chunks.reduce((sum, chunk) => sum + chunk.rows, 0);
   }
 
-  /** Writes `events.parquet`, and forgets the rows. */
+  /** Writes `events.parquet` and discards the rows. */
   async write(file: string): Promise<void> {
     await writeParquet(file, eventColumns, this.#takeOut());
   }
@@ -166,10 +169,10 @@ function effectOf({ ok, write }: Outcome): Effect | undefined {
   return ok ? (write.lingering ? "repeated" : "once") : write.refused ? "none" : "unknown";
 }
 
-/** Values that begin alike for so long, and are of one length, get one number. */
+/** Only this many leading characters are hashed. Values with the same prefix and length get the same hash. */
 const comparedCharacters = 128;
 
-/** A number of 53 bits that stands for a value: two hashes in the manner of FNV-1a. */
+/** Returns a 53-bit hash of a value, combined from two FNV-1a-style hashes. */
 function valueNumber(value: string): number {
   let first = 0x811c9dc5 ^ value.length;
   let second = value.length;

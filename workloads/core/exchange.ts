@@ -5,24 +5,43 @@ import type { Connection } from "./http-connection.ts";
 export interface MemberRequest {
   readonly method: "GET" | "PUT" | "POST" | "DELETE" | "PATCH";
   readonly path: string;
-  /** A function makes it when it is sent: what waits for a connection must not hold large values in memory. */
+  /**
+   * The request body. A function is called at send time, so that queued requests do not hold large values in memory.
+   */
   readonly body?: string | Uint8Array | (() => string);
   readonly headers?: Readonly<Record<string, string>>;
-  /** It must not take effect twice: once a member may have it, it is sent to no other. */
+  /**
+   * True if the request must not take effect twice. Once a member may have received it, it is not sent to another
+   * member.
+   */
   readonly once?: boolean;
-  /** A copy goes to another member after this long without an answer. Absent: after a second, if another member answers quickly. */
+  /**
+   * The time without a response after which a copy is sent to another member. The default is one second, provided that
+   * another member is responding quickly.
+   */
   readonly resendAfterMs?: number;
-  /** Without `resendAfterMs`, no copy is sent while this returns false: the request may be slow by design. Absent: true. */
+  /**
+   * Returns false while the request may be slow by design, which suppresses the default resend. The default is true.
+   */
   readonly isNormallyQuick?: () => boolean;
-  /** Decides between the answers to a request and to its copy. Absent: a status below 300, or 404, is a success. */
+  /**
+   * Used to choose between the responses to a request and its copy. By default, 404 and statuses below 300 are
+   * successes.
+   */
   readonly isSuccess?: (answer: Answer) => boolean;
-  /** Absent: 503 is a refusal, 504 undecided, and everything else final. */
+  /**
+   * Decides whether to retry on another member. By default, 503 is `refused`, 504 is `undecided` and any other status
+   * is `final`.
+   */
   readonly bearing?: (answer: Answer) => Bearing;
 }
 
 /**
- * What an answer says of the other members: `final`, they would give the same; `refused`, the member surely did nothing, and
- * another may serve; `undecided`, likewise, but it may have done it.
+ * Whether a request should be retried on another member after a response.
+ *
+ * - `final`: other members would give the same response.
+ * - `refused`: the member certainly did nothing, and another member may succeed.
+ * - `undecided`: another member may succeed, but the request may already have taken effect.
  */
 export type Bearing = "final" | "refused" | "undecided";
 
@@ -34,7 +53,7 @@ export interface Answer {
   readonly location?: string;
 }
 
-/** There was no answer; `sent` is false when the request surely never reached the member. */
+/** A request that got no response. `sent` is false if the request certainly never reached the member. */
 export interface Failure {
   readonly kind: "failure";
   readonly code: string;
@@ -47,8 +66,8 @@ export interface Failure {
 export type Attempt = Answer | Failure;
 
 /**
- * One request to a member and its answer. An answer that is late does not end the exchange: whoever waits may go on
- * waiting, or give it up. It takes what the HTTP client tells directly, without a stream in between.
+ * One request to a member and its response. A late response does not end the exchange: the caller can keep waiting or
+ * give up. It handles the HTTP client's callbacks directly, without an intermediate stream.
  */
 export class Exchange implements Dispatcher.DispatchHandler {
   readonly request: MemberRequest;
@@ -60,10 +79,10 @@ export class Exchange implements Dispatcher.DispatchHandler {
   #sent = false;
   #result: Attempt | undefined;
   #wake: (() => void) | undefined;
-  /** Nobody waits for it any more. */
+  /** Whether the caller has stopped waiting for the response. */
   givenUp = false;
 
-  /** @param ended Is told when there is a result, before those who wait for it. */
+  /** @param onEnd Called when there is a result, before the waiting caller is woken */
   constructor(request: MemberRequest, ended: (exchange: Exchange) => void) {
     this.request = request;
     this.#ended = ended;
@@ -78,12 +97,12 @@ export class Exchange implements Dispatcher.DispatchHandler {
     return this.#sent;
   }
 
-  /** Its connection can be used again. */
+  /** Whether the connection can be reused. */
   get keepsConnection(): boolean {
     return this.#result?.kind === "answer" && !this.#closes;
   }
 
-  /** The result, or undefined when there is none after so long. */
+  /** Waits up to `limitMs` for the result. Returns undefined on timeout. */
   within(limitMs: number): Promise<Attempt | undefined> {
     if (this.#result !== undefined) {
       return Promise.resolve(this.#result);
@@ -94,13 +113,14 @@ export class Exchange implements Dispatcher.DispatchHandler {
         this.#wake = undefined;
         resolve(this.#result);
       };
-      // Timers come before sockets in a turn of the event loop: an answer that lies there already is not late.
+      // The event loop runs timers before socket I/O, so defer the timeout to accept a response that has already
+      // arrived.
       const timer = setTimeout(() => setImmediate(end), Math.max(1, limitMs));
       this.#wake = end;
     });
   }
 
-  /** Nobody waits for the answer any more; the connection stays, and is free again once the answer has come. */
+  /** Stops waiting for the response. The connection stays open and is reused once the response arrives. */
   giveUp(): Attempt {
     this.givenUp = true;
     return this.#result ?? { kind: "failure", code: "timeout", sent: this.#sent };
@@ -112,13 +132,13 @@ export class Exchange implements Dispatcher.DispatchHandler {
     connection.send({ method, path, headers, body: typeof body === "function" ? body() : body }, this);
   }
 
-  /** It could not be sent. */
+  /** Ends the exchange with a transport error. */
   fail(error: unknown): void {
     this.#end({ kind: "failure", code: codeOf(error), sent: this.#sent });
   }
 
   onRequestStart(): void {
-    // the client asks for this method; what it is about to send counts as sent already
+    // The HTTP client requires this method. The request is already marked as sent.
   }
 
   onResponseStart(_controller: Dispatcher.DispatchController, status: number, headers: IncomingHttpHeaders): void {
@@ -147,7 +167,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
   }
 }
 
-/** An answer whose body becomes text only when somebody reads it. */
+/** A response whose body is decoded only when it is read. */
 class ReceivedAnswer implements Answer {
   readonly kind = "answer";
   readonly status: number;
@@ -164,7 +184,10 @@ class ReceivedAnswer implements Answer {
   }
 }
 
-/** The JSON of an answer's body; the text itself where it is none, so that a schema says what is wrong with it. */
+/**
+ * Parses a response body as JSON. Returns the text itself if it is not JSON, so that schema validation reports the
+ * problem.
+ */
 export function jsonOf(body: string, parse: (text: string) => unknown = JSON.parse): unknown {
   try {
     return body === "" ? undefined : parse(body);

@@ -5,13 +5,16 @@ import { type FailureGroup, failureKey, mergeFailures } from "../../schema/resul
 import type { Outcome } from "./connector.ts";
 import { jsonOf } from "./exchange.ts";
 
-/** Distinct messages that a worker keeps for one operation. Further ones are counted by their code only. */
+/**
+ * The maximum number of distinct messages that a worker keeps per operation. Further messages are counted only by their
+ * code.
+ */
 const mostGroups = 50;
 const mostMessageLength = 300;
 const mostExampleLength = 400;
-/** Only the start of a text is examined, so that large answers cost little. */
+/** Only this many leading characters are examined, so that large responses are cheap to process. */
 const examinedLength = 2_000;
-/** Shorter values, such as `1` or `true`, occur in any answer by chance. */
+/** Shorter secrets are not redacted, because values such as `1` or `true` occur in any response by chance. */
 const leastSecretLength = 6;
 
 const redacted = "[redacted]";
@@ -22,7 +25,10 @@ const credentialPatterns = [
   /(:\/\/[^\s:/@]{0,100}:)[^\s/@]+(?=@)/g,
 ];
 
-/** Returns a function that makes an answer safe to store and print: one short line without secrets and control characters. */
+/**
+ * Returns a function that makes a response safe to store and print: one short line without secrets and control
+ * characters.
+ */
 export function compileExcerpt(secrets: readonly string[]): (text: string, mostLength: number) => string {
   const spellings = secrets
     .filter(({ length }) => length >= leastSecretLength)
@@ -33,7 +39,7 @@ export function compileExcerpt(secrets: readonly string[]): (text: string, mostL
     const plain = stripVTControlCharacters(start).replace(/[\s\p{C}]+/gu, " ");
     const safe = credentialPatterns.reduce((rest, pattern) => rest.replace(pattern, `$1${redacted}`), plain).trim();
     const short = safe.length > mostLength ? `${safe.slice(0, mostLength - 1)}…` : safe;
-    return Buffer.from(short).toString(); // a copy, because a slice would keep the whole answer in memory
+    return Buffer.from(short).toString(); // Copy the string, because a slice would keep the entire response in memory.
   };
 }
 
@@ -42,7 +48,7 @@ export class FailureTally {
   readonly #groups = new Map<string, FailureGroup>();
   readonly #excerpt: ReturnType<typeof compileExcerpt>;
 
-  /** @param secrets Values that must not appear in results, even if a member repeats them in an answer */
+  /** @param secrets Values that must not appear in results, even if a member echoes them in a response */
   constructor(secrets: readonly string[] = []) {
     this.#excerpt = compileExcerpt(secrets);
   }
@@ -68,10 +74,10 @@ export class FailureTally {
 /** Fields in which HTTP APIs commonly describe an error. */
 const messageFields = ["error", "errors", "message", "Message", "msg", "reason", "detail", "data"];
 
-/** Returns the error message in the body of an answer: its usual JSON fields, or the text itself if it is not JSON. */
+/** Returns the error message in a response body: from the common JSON fields, or the text itself if it is not JSON. */
 const errorMessageIn = (body: string): string => errorMessageOf(jsonOf(body));
 
-/** Returns the error message in a parsed body. Of an HTML page, it returns the text. */
+/** Returns the error message in a parsed body. For an HTML page, it returns the text without tags. */
 export function errorMessageOf(json: unknown): string {
   if (typeof json === "string" && /^\s*<(!doctype )?html/i.test(json)) {
     return json

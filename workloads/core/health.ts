@@ -7,7 +7,7 @@ type Health = WorkerResult["health"];
 
 const resolutionMs = 5;
 
-/** Time that callbacks had to wait for the event loop, beyond the sampling timer's own interval. */
+/** Measures how long callbacks wait for the event loop, excluding the interval of the sampling timer. */
 export class EventLoopWatch {
   readonly #histogram = monitorEventLoopDelay({ resolution: resolutionMs });
 
@@ -29,7 +29,7 @@ export class EventLoopWatch {
   }
 }
 
-/** CPU accounting of a container at one moment. */
+/** A snapshot of a container's CPU accounting. */
 export interface CpuReading {
   readonly usedSeconds: number;
   readonly throttledSeconds: number;
@@ -37,9 +37,9 @@ export interface CpuReading {
 }
 
 /**
- * Reads the CPU accounting of this process's cgroup, of version 2 or 1; null where there is none to be read.
+ * Reads the CPU accounting of this process's cgroup (v2 or v1). Returns null if it is not available.
  *
- * @param root Where /proc and /sys are found.
+ * @param root The folder that contains /proc and /sys
  */
 export function readCpu(root = "/"): CpuReading | null {
   const membership = readText(join(root, "proc/self/cgroup"));
@@ -91,7 +91,10 @@ function readVersion1(root: string, groups: ReadonlyMap<string, string>): CpuRea
   };
 }
 
-/** Inside a container the mount shows the container's own group at its root, whatever the membership says. */
+/**
+ * Finds the cgroup folder that has a file. In a container, the cgroup is at the mount root regardless of
+ * /proc/self/cgroup.
+ */
 function folderOf(mount: string, path: string | undefined, file: string): string | undefined {
   return path === undefined ? undefined : [join(mount, path), mount].find((folder) => existsSync(join(folder, file)));
 }
@@ -100,7 +103,7 @@ export function readText(file: string): string | undefined {
   try {
     return readFileSync(file, "utf8");
   } catch {
-    return undefined; // not there, or not ours to read: the same to the caller
+    return undefined; // Callers treat missing and unreadable files the same way.
   }
 }
 
@@ -109,7 +112,7 @@ function numberIn(text: string | undefined, name: string): number | undefined {
   return found === undefined ? undefined : Number(found);
 }
 
-/** CPU used between two readings; null when either is missing. */
+/** Returns the CPU usage between two readings, or null if either is missing. */
 export function cpuBetween(before: CpuReading | null, after: CpuReading | null): Health["cpu"] {
   return before === null || after === null
     ? null

@@ -1,9 +1,9 @@
 import { build, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
 
-/** Longest duration told apart; what took longer counts as this long. */
+/** The longest duration that can be recorded. Longer durations are clamped to it. */
 export const longestUs = 600_000_000;
 
-/** An empty histogram of µs: 1 µs to 10 minutes, 3 significant digits. */
+/** Creates a histogram for durations from 1 µs to 10 minutes with 3 significant digits. */
 export function emptyHistogram(): Histogram {
   return build({
     bitBucketSize: 32,
@@ -19,12 +19,12 @@ export function recordUs(histogram: Histogram, us: number): void {
   histogram.recordValue(Math.min(longestUs, us));
 }
 
-/** V2 compressed, base64: what results hold. */
+/** Encodes a histogram in the format used in results: HdrHistogram V2, compressed, in base64. */
 export function encodeHistogram(histogram: Histogram): string {
   return encodeIntoCompressedBase64(histogram);
 }
 
-/** p50, p99 and the largest of a histogram of µs, in ms; zeros when it is empty. */
+/** Returns the p50, p99 and maximum of a µs histogram, in ms. All are 0 if the histogram is empty. */
 export function summaryMs(histogram: Histogram): { p50: number; p99: number; max: number } {
   const at = (percentile: number): number =>
     histogram.totalCount === 0 ? 0 : histogram.getValueAtPercentile(percentile) / 1000;

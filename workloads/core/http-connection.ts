@@ -2,20 +2,20 @@ import type { Socket } from "node:net";
 import { buildConnector, Client, type Dispatcher } from "undici";
 import { sharedLookup } from "./dns-cache.ts";
 
-/** An answer that takes longer than this will not come any more. */
+/** A response that takes longer than this is considered lost. */
 const lostAfterMs = 120_000;
 const idleLimitMs = 60_000;
 
 const lookup = sharedLookup();
 
-/** Connects to members of the network, over HTTP/1.1. */
+/** Returns a connector that opens HTTP/1.1 connections to members with the given connect timeout. */
 export const connectWithin = (limitMs: number): buildConnector.connector =>
   buildConnector({ timeout: limitMs, lookup, allowH2: false });
 
-/** Long enough for a first packet that was lost, which the kernel sends again after a second. */
+/** The default connector. Its timeout allows for one lost SYN packet, which the kernel retransmits after a second. */
 export const connectMember = connectWithin(2_000);
 
-/** One open connection to a member. It is not opened again when it breaks: what is sent over it fails then. */
+/** One open connection to a member. It does not reconnect, so requests fail once it has closed. */
 export class Connection {
   readonly #socket: Socket;
   readonly #client: Client;
@@ -24,14 +24,15 @@ export class Connection {
   private constructor(url: URL, socket: Socket, broke: (connection: Connection) => void) {
     this.#socket = socket.once("close", () => broke(this));
     this.#client = new Client(url.origin, {
-      connect: (_, connected) => setImmediate(() => this.#attach(connected)), // it must not be told at once
+      // The client's callback must not be called synchronously.
+      connect: (_, connected) => setImmediate(() => this.#attach(connected)),
       headersTimeout: lostAfterMs,
       bodyTimeout: lostAfterMs,
       keepAliveTimeout: idleLimitMs,
     });
   }
 
-  /** @param broke Is told when the connection is over. */
+  /** @param onClose Called when the connection closes */
   static open(url: URL, broke: (connection: Connection) => void): Promise<Connection> {
     const { hostname, host, protocol, port } = url;
     return new Promise((resolve, reject) => {
@@ -41,14 +42,14 @@ export class Connection {
     });
   }
 
-  /** Sends one request; the one before it has to be answered. */
+  /** Sends one request. The previous request must have received its response. */
   send(request: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): void {
     this.#client.dispatch(request, handler);
   }
 
   async end(): Promise<void> {
     await this.#client.destroy();
-    this.#socket.destroy(); // the client does not know it before the first request
+    this.#socket.destroy(); // The client does not own the socket before the first request.
   }
 
   #attach(connected: buildConnector.Callback): void {

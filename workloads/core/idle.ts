@@ -7,14 +7,14 @@ import { EventLoopWatch } from "./health.ts";
 import { emptyHistogram, recordUs, summaryMs } from "./histogram.ts";
 
 const pauseUs = 10_000;
-/** The load must find the event loop free. */
+/** The measurement ends this long before the load starts, so that the event loop is free by then. */
 const marginUs = 50_000;
-/** A shorter window says nothing. */
+/** The shortest window that gives a meaningful measurement. */
 const leastUs = 200_000;
 
 /**
- * Measures the noise of the idle machine: from now until shortly before the load starts, how late the event loop is
- * woken up, and how long the conductor takes to tell the time. Undefined where too little time is left.
+ * Measures the baseline noise of the idle machine until shortly before the load starts: the event loop delay and the
+ * round trip to the conductor. Returns undefined if too little time is left.
  */
 export async function watchIdle(
   clock: Clock,

@@ -1,6 +1,6 @@
 import type { Random } from "./random.ts";
 
-/** Draws a whole number below a fixed limit. */
+/** Draws a random non-negative integer below a fixed limit. */
 export type Chooser = (random: Random) => number;
 
 export const uniformChoice =
@@ -9,8 +9,9 @@ export const uniformChoice =
     random.below(count);
 
 /**
- * Ranks 0 to count-1, rank r with probability proportional to 1 / (r + 1)^exponent, by the method of Gray et al.,
- * "Quickly generating billion-record synthetic databases" (SIGMOD 1994), as YCSB does. Not scrambled: rank is key.
+ * Draws ranks from 0 to count - 1, rank r with probability proportional to 1 / (r + 1)^exponent. Like YCSB, it uses the
+ * method of Gray et al., "Quickly generating billion-record synthetic databases" (SIGMOD 1994). Ranks are not
+ * scrambled, so the rank is the key index.
  */
 export function zipfianChoice(count: number, exponent = 0.99): Chooser {
   let zeta = 0;
@@ -32,7 +33,7 @@ export function zipfianChoice(count: number, exponent = 0.99): Chooser {
   };
 }
 
-/** Draws the key of an operation, by its number. */
+/** Returns a function that draws a key index from the configured distribution. */
 export const keyChoice = ({ keys, distribution }: KeyParameters): Chooser =>
   distribution === "zipfian" ? zipfianChoice(keys) : uniformChoice(keys);
 

@@ -6,7 +6,7 @@ import type { Connector, FollowUp, OperationContext, Outcome } from "./connector
 import { weightedChoice } from "./key-distributions.ts";
 import { type Random, seededRandom } from "./random.ts";
 
-/** One operation that ended; times in µs since 1970, whole numbers. */
+/** A completed operation. Times are integers in µs since the Unix epoch. */
 export interface Completed {
   readonly operation: string;
   readonly intendedUs: number;
@@ -15,9 +15,9 @@ export interface Completed {
   readonly outcome: Outcome;
 }
 
-/** Is told of every event of the load. */
+/** Receives every event of the load. */
 export interface LoadObserver {
-  /** An operation was due; every one is either sent or dropped. */
+  /** Called when an operation is due. Each offered operation is then either sent or dropped. */
   offered(operation: string, intendedUs: number): void;
   sent(operation: string, intendedUs: number): void;
   dropped(operation: string, intendedUs: number): void;
@@ -28,7 +28,7 @@ export interface LoadObserver {
 export interface Departure {
   readonly operation: string;
   readonly sequence: number;
-  /** Its place in the schedule: the same for the same seed, whatever was answered. */
+  /** `user` and `turn` are the position in the schedule. They depend on the seed and not on the responses. */
   readonly user: number;
   readonly turn: number;
   readonly intendedUs: number;
@@ -37,14 +37,14 @@ export interface Departure {
 
 type OperationSource = Pick<Connector, "operations" | "followUps">;
 
-/** The trace of one operation. */
+/** The trace span of one operation. */
 export interface OperationSpan {
-  /** Headers that let a member of the network go on with the trace. */
+  /** The headers that propagate the trace to a member. */
   readonly headers: Readonly<Record<string, string>>;
   end(done: Completed): void;
 }
 
-/** Begins the trace of an operation; undefined when it is not traced. */
+/** Starts the trace span of an operation. Returns undefined if the operation is not traced. */
 export type BeginSpan = (departure: Departure) => OperationSpan | undefined;
 
 const noHeaders: Readonly<Record<string, string>> = Object.freeze({});
@@ -52,24 +52,24 @@ const noHeaders: Readonly<Record<string, string>> = Object.freeze({});
 export interface LoadPlan {
   readonly spec: Pick<RunSpec, "seed" | "workers" | "operations" | "arrival" | "timeoutMs">;
   readonly worker: number;
-  /** When the first operation may be due, and when none is any more; µs since 1970. */
+  /** The start (inclusive) and end (exclusive) of the time in which operations are due, in µs since the Unix epoch. */
   readonly startUs: number;
   readonly endUs: number;
 }
 
 /**
- * An operation that does not settle this long after its time-out is given up by the core: its connector is broken. Long
- * enough that a driver which is merely short of CPU is not taken for that.
+ * The driver abandons an operation that has not settled this long after its timeout, which indicates a broken
+ * connector. The margin is large enough that a CPU-starved driver does not trigger it.
  */
 const overdueMs = 5_000;
-/** Interval of looking for that, and for the end of the last operation. */
+/** The interval for checking for overdue operations and for the end of the last operation. */
 const sweepUs = 5_000;
-/** An open load that is stopped ends within this time. */
+/** The maximum time that an open-model load needs to stop. */
 const stopsWithinUs = 100_000;
 
 type ClosedArrival = Extract<RunSpec["arrival"], { kind: "closed" }>;
 
-/** A place in the schedule and the choices made there. */
+/** A position in the schedule, with the random source for its choices. */
 interface Place {
   readonly user: number;
   readonly turn: number;
@@ -78,24 +78,24 @@ interface Place {
   readonly subject?: unknown;
 }
 
-/** The end of an operation, and the operations that its answer asks for. */
+/** The end time of an operation, and the follow-up operations that its outcome requests. */
 interface End {
   readonly endedUs: number;
   readonly next: FollowUp | undefined;
 }
 
-/** An operation in flight: the way to give it up, and its start. */
+/** An operation in flight: its send time and a function to abandon it. */
 interface Flight {
   readonly sentUs: number;
   readonly giveUp: () => void;
 }
 
 /**
- * Offers one worker's share of the load, and waits for the last answer.
+ * Generates one worker's share of the load and waits for the last response.
  *
- * Open arrival never waits for answers: at each tick everything that is due is sent, and what would exceed the limit of
- * operations in flight is counted as dropped. Closed arrival: each user sends its next operation a think time after
- * its last was answered; that moment is the intended time.
+ * The open model never waits for responses. Each tick sends all operations that are due, and counts those above the
+ * in-flight limit as dropped. In the closed model, each user's next operation is scheduled one think time after its
+ * previous response.
  */
 export class Load {
   readonly #plan: LoadPlan;
@@ -105,12 +105,18 @@ export class Load {
   readonly #beginSpan: BeginSpan;
   readonly #choose: (random: Random) => string;
   readonly #flights = new Set<Flight>();
-  /** Operations that were sent and are not answered yet, or whose follow-ups are not. */
+  /** The number of sent operations that have not completed, or whose follow-ups have not. */
   #underWay = 0;
-  /** Longest time between an operation and its follow-ups: with less left, a user begins no new turn. */
+  /**
+   * The longest delay so far between an operation and its follow-ups. A user starts no operation if less time than this
+   * remains.
+   */
   #untilFollowUpsUs = 0;
   #sequence = 0;
-  /** Follow-ups have numbers of their own: how many there are depends on answers, and the schedule must not. */
+  /**
+   * Follow-ups use a separate sequence range, because their count depends on responses and must not affect the
+   * schedule.
+   */
   #followUpSequence = 2 ** 31;
   #hung = 0;
   readonly #stopped = new AbortController();
@@ -143,23 +149,27 @@ export class Load {
     }
   }
 
-  /** Operations whose connector never settled; what they did is not known. */
+  /** The number of operations that the connector never settled. Their effect is unknown. */
   get hung(): number {
     return this.#hung;
   }
 
-  /** Ends the load early: nothing more is sent. */
+  /** Stops sending new operations. */
   stop(): void {
     this.#stopped.abort();
   }
 
-  /** Ends the load at once: operations in flight count as timed out. */
+  /** Ends the load immediately. Operations in flight count as timed out. */
   abandon(): void {
     this.stop();
     for (const flight of this.#flights) flight.giveUp();
   }
 
-  /** @throws whatever a connector's operation threw: a defect, not an outcome. */
+  /**
+   * Runs the load to its end.
+   *
+   * @throws any error that a connector operation threw, which indicates a bug in the connector
+   */
   async run(): Promise<void> {
     const { arrival } = this.#plan.spec;
     await (arrival.kind === "open" ? this.#runOpen(arrival) : this.#runClosed(arrival));
@@ -172,11 +182,13 @@ export class Load {
   async #runOpen(arrival: OpenArrival): Promise<void> {
     const { spec, worker, startUs, endUs } = this.#plan;
     const { signal } = this.#stopped;
-    let nowUs = this.#now(); // once for all that are due: a driver that falls behind must still hear of answers
+    // Read the clock once per batch, so that a driver that falls behind still yields to process responses.
+    let nowUs = this.#now();
     for (const dueUs of intendedTimes(arrival, { seed: spec.seed, worker, workers: spec.workers }, endUs - startUs)) {
       while (startUs + dueUs > nowUs && !signal.aborted) {
         this.#giveUpOverdue();
-        await sleepUntil(this.#clock, Math.min(startUs + dueUs, nowUs + stopsWithinUs)); // cheaper than hearing of the stop
+        // Short sleeps are cheaper than listening to the abort signal.
+        await sleepUntil(this.#clock, Math.min(startUs + dueUs, nowUs + stopsWithinUs));
         nowUs = this.#now();
       }
       if (signal.aborted) return;
@@ -203,7 +215,7 @@ export class Load {
     const live = async (user: number): Promise<void> => {
       let freeUs = startUs;
       for (let turn = 0; freeUs + this.#untilFollowUpsUs < endUs && !signal.aborted; turn += 1) {
-        // Users are numbered over all workers; those above the level pause until it rises again.
+        // Users are numbered across all workers. Users above the current user count pause until it rises again.
         const wantedMs = nextAbove(levels, user * spec.workers + worker, (freeUs - startUs) / 1000);
         if (wantedMs === undefined || startUs + wantedMs * 1000 >= endUs) return;
         freeUs = Math.max(freeUs, startUs + Math.round(wantedMs * 1000));
@@ -225,7 +237,7 @@ export class Load {
     await Promise.all([all, this.#sweepUntil(() => over)]);
   }
 
-  /** Sends one operation, and then those that its answer asks for; the end of the last. */
+  /** Sends one operation and then its follow-ups. Returns the time at which the last of them ended. */
   async #sendWithFollowUps(operation: string, intendedUs: number, place: Place): Promise<number> {
     this.#underWay += 1;
     try {
@@ -251,7 +263,7 @@ export class Load {
     return Math.max(...(await Promise.all(ends)).map((end) => end.endedUs), dueUs);
   }
 
-  /** Sends one operation and reports its end. */
+  /** Sends one operation and reports its completion to the observer. */
   #send(operation: string, sequence: number, intendedUs: number, place: Place): Promise<End> {
     const { user, turn, random, subject } = place;
     const sentUs = Math.max(intendedUs, this.#now());
@@ -305,13 +317,13 @@ export class Load {
     const beforeUs = this.#now() - (this.#plan.spec.timeoutMs + overdueMs) * 1000;
     for (const flight of this.#flights) {
       if (flight.sentUs > beforeUs) {
-        return; // a set keeps the order of sending
+        return; // A Set iterates in insertion order, so all remaining operations are newer.
       }
       flight.giveUp();
     }
   }
 
-  /** Gives up overdue operations while nothing else ticks. */
+  /** Periodically abandons overdue operations until `isDone` returns true. */
   async #sweepUntil(over: () => boolean): Promise<void> {
     while (!over()) {
       this.#giveUpOverdue();
@@ -320,8 +332,8 @@ export class Load {
   }
 
   /**
-   * Timers may end up to a millisecond early. Then an operation was due when it is sent: it must never seem to have begun
-   * later than it did, or its effect could come before its cause.
+   * Returns the scheduled time, capped at the current time because timers may fire up to a millisecond early. An
+   * operation must never appear to start later than it did, or its effect could precede its cause.
    */
   #dueBy(atUs: number): number {
     return Math.min(atUs, this.#now());
@@ -341,9 +353,9 @@ export class Load {
 }
 
 /**
- * Most operations that one worker may have in flight. Open: twice as many as arrive within the time-out on average, so
- * that a network that stands still drops nothing, not even in a Poisson burst; 20,000 at most, which one process can
- * hold. Closed: one for each user.
+ * Returns the maximum number of operations that one worker may have in flight. In the closed model, it is one per user.
+ * In the open model, it is twice the average number of arrivals per timeout, so that a stalled network causes no drops
+ * even in a Poisson burst. That number is capped at 20,000, which one process can hold.
  */
 export function maxInFlightOf(arrival: RunSpec["arrival"], worker: number, workers: number, timeoutMs: number): number {
   return arrival.kind === "closed"

@@ -1,4 +1,4 @@
-/** The median; the mean of the middle two of an even number of values, NaN of none. */
+/** Returns the median, which is the mean of the two middle values for an even count. Returns NaN for an empty array. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const middle = (sorted.length - 1) / 2;

@@ -3,27 +3,30 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { Connections } from "./connections.ts";
 import { type Attempt, Exchange, type MemberRequest } from "./exchange.ts";
 
-/** A member that answered nobody for so long, when somebody stopped waiting, seems to be gone. */
+/** A member is considered down if a request times out after the member has sent no response at all for this long. */
 const goneAfterMs = 500;
-/** Between two probes; doubled from the first to the longest. */
+/** The delay between two health probes. It doubles from the initial value up to the maximum. */
 const firstPauseMs = 25;
 const longestPauseMs = 250;
 const probeLimitMs = 1_000;
-/** A member that is gone again so soon after it came back is left alone for longer. */
+/** If a member fails again within this time after recovering, the probe delay keeps growing instead of being reset. */
 const steadyMs = 1_000;
 
 export interface MemberClientOptions {
-  /** Base URL of another interface of the member than its main one. */
+  /** The base URL to use instead of the member's main URL, for a secondary API. */
   readonly url?: string;
-  /** Path that a member which serves answers by GET without an error. */
+  /** The health probe path. A serving member responds to a GET on it without a server error. */
   readonly probe?: string;
-  /** In use at a time; more requests than this wait their turn, which counts into their time. */
+  /**
+   * The maximum number of connections in use at a time. Further requests are queued, and the wait counts toward their
+   * latency.
+   */
   readonly connections?: number;
 }
 
 /**
- * One member of the network. While it seems gone it is asked by one probe at a time, over a new connection, because a
- * pod that is started again has another address.
+ * The client for one member of the network. While the member appears to be down, the client sends one health probe at a
+ * time. Each probe uses a new connection, because a replaced pod has a new address.
  */
 export class MemberClient {
   readonly endpoint: Endpoint;
@@ -32,7 +35,7 @@ export class MemberClient {
   #problem: Attempt | undefined;
   #backMs = Number.NEGATIVE_INFINITY;
   #pauseMs = 0;
-  /** Requests that somebody waits for, and since when there are any. */
+  /** The number of requests that a caller is waiting for, and the time since which that number has been above zero. */
   #awaited = 0;
   #awaitedSinceMs = 0;
   #heardMs = Number.NEGATIVE_INFINITY;
@@ -45,17 +48,17 @@ export class MemberClient {
     this.#probe = probe;
   }
 
-  /** The reason for leaving the member alone; undefined while it serves. */
+  /** The failure for which the member is being avoided. Undefined while it is healthy. */
   get problem(): Attempt | undefined {
     return this.#problem;
   }
 
-  /** Time in which nothing was answered though somebody waits, ms. */
+  /** How long the member has sent no response while requests were waiting, in ms. */
   get silentMs(): number {
     return this.#awaited === 0 ? 0 : performance.now() - Math.max(this.#heardMs, this.#awaitedSinceMs);
   }
 
-  /** Time the last answer took, ms. */
+  /** The latency of the last response, in ms. */
   get tookMs(): number {
     return this.#tookMs;
   }
@@ -66,13 +69,13 @@ export class MemberClient {
     return exchange;
   }
 
-  /** Sends a request, and gives it up after so long. */
+  /** Sends a request and waits up to `limitMs` for the result. */
   async attempt(request: MemberRequest, limitMs: number): Promise<Attempt> {
     const exchange = this.send(request);
     return (await exchange.within(limitMs)) ?? this.giveUp(exchange);
   }
 
-  /** Stops waiting for an answer; the connection stays open for it. */
+  /** Stops waiting for a response. The connection stays open until the response arrives. */
   giveUp(exchange: Exchange): Attempt {
     const attempt = exchange.giveUp();
     this.leaveIfSilent(attempt);
@@ -80,12 +83,12 @@ export class MemberClient {
     return attempt;
   }
 
-  /** Avoids the member if it has not answered any request for a while. */
+  /** Marks the member as down if it has not responded to any request for a while. */
   leaveIfSilent(problem: Attempt): void {
     if (this.silentMs >= goneAfterMs) this.leave(problem);
   }
 
-  /** Leaves the member alone until it answers a probe. */
+  /** Marks the member as down until it responds to a health probe. */
   leave(problem: Attempt): void {
     if (this.#problem === undefined && !this.#closed) {
       this.#problem = problem;
@@ -123,7 +126,7 @@ export class MemberClient {
     const steady = performance.now() - this.#backMs > steadyMs;
     this.#pauseMs = steady ? 0 : longer(this.#pauseMs);
     while (this.#problem !== undefined && !this.#closed) {
-      await sleep(this.#pauseMs * (0.5 + Math.random() / 2)); // workers must not ask all at once
+      await sleep(this.#pauseMs * (0.5 + Math.random() / 2)); // The jitter keeps workers from probing at the same time.
       const probe = this.#begin({ method: "GET", path: this.#probe });
       this.#connections.sendAnew(probe);
       const answer = (await probe.within(probeLimitMs)) ?? this.giveUp(probe);

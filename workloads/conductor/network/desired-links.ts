@@ -10,10 +10,10 @@ import {
 import type { PlacedPod } from "../kubernetes-objects.ts";
 import type { WantedPod } from "./agent-connection.ts";
 
-/** Shapes that links are to have now: those of the run's profile, and of the faults that are on them. */
+/** The desired shape of every link: the run's link profile combined with the active link faults. */
 export class WantedLinks {
   readonly #profile: LinkProfile | undefined;
-  /** By fault. */
+  /** The links and the shape of each active fault, by fault index. */
   readonly #changes = new Map<number, { readonly links: LinkSet; readonly shape: LinkShape }>();
   #hasProfile = false;
 
@@ -21,12 +21,12 @@ export class WantedLinks {
     this.#profile = profile;
   }
 
-  /** Indexes of the faults that are on links. */
+  /** The indexes of the active link faults. */
   get faults(): readonly number[] {
     return [...this.#changes.keys()];
   }
 
-  /** The links of each of these faults. */
+  /** The links of each active fault. */
   get sets(): readonly LinkSet[] {
     return [...this.#changes.values()].map(({ links }) => links);
   }
@@ -47,12 +47,12 @@ export class WantedLinks {
     return from === to ? plainLink : this.#combine(from, to, (links) => links.has(from, to));
   }
 
-  /** A fault is on it. */
+  /** Returns whether an active fault applies to a link. */
   isHit({ from, to }: Link): boolean {
     return this.sets.some((links) => links.has(from, to));
   }
 
-  /** False while a fault cuts two members off from each other, be it in one direction only. */
+  /** Returns false while a fault cuts the link between two members in at least one direction. */
   connects(one: string, other: string): boolean {
     for (const { links, shape } of this.#changes.values()) {
       if (shape.cut && (links.has(one, other) || links.has(other, one))) return false;

@@ -1,9 +1,12 @@
 import { nameSome } from "../../../schema/errors.ts";
 
-/** A pod that is being replaced cannot have its links changed; one for which that lasts longer is a problem. */
+/**
+ * How long a failure may last before it counts as a problem. A pod's links cannot be changed while the pod is being
+ * replaced.
+ */
 export const patienceMs = 3_000;
 
-/** Reasons why agents cannot change links of pods at present. */
+/** The current errors that prevent agents from changing the links of pods. */
 export class Failures {
   readonly #byPod = new Map<string, { readonly what: string; readonly sinceMs: number }>();
 
@@ -15,16 +18,17 @@ export class Failures {
     this.#byPod.set(pod, { what, sinceMs: this.#byPod.get(pod)?.sinceMs ?? nowMs });
   }
 
-  /** Has these be all; those that were there before stay as old as they are. */
+  /** Replaces the set of failures. A pod that was already failing keeps its start time. */
   replace(failed: ReadonlyMap<string, string>, nowMs: number): void {
     for (const pod of this.#byPod.keys()) if (!failed.has(pod)) this.#byPod.delete(pod);
     for (const [pod, what] of failed) this.add(pod, what, nowMs);
   }
 
   /**
-   * Those that matter; pods with the same problem are named together, since a hundred may share an agent that is not there.
+   * Returns the relevant failures. Pods with the same error are grouped, because a hundred pods may share one missing
+   * agent.
    *
-   * @param matters Tells it of a pod, and whether its failure lasts
+   * @param matters Decides whether to include a pod, given whether its failure has outlasted the grace period
    */
   told(
     nowMs: number,

@@ -4,17 +4,20 @@ import type { AgentReport } from "./agent-connection.ts";
 import type { ShapedLink } from "./probe-sample.ts";
 import { LinkTally } from "./tally.ts";
 
-/** Probes per second of all links together, and of one link at most and at least. */
+/** Probes per second: the budget for all links together, and the maximum and minimum for one link. */
 const rates = { all: 400, most: 50, least: 8 };
-/** After this time a period has been measured well, and a glance now and then is enough. */
+/** After this time a period has enough samples, and the rate drops to one probe per second. */
 const closeLookMs = 60_000;
-/** The last probes of a period have come, or are lost, so long after its end: faults hold them back for some seconds. */
+/** How long after the end of a period its probes may still arrive. Faults can delay them by several seconds. */
 const afterEndMs = 60_000;
-/** Bits that a train of packets takes to measure a bandwidth: what the link carries in 50 ms, within bounds, in bytes. */
+/**
+ * Returns the size in bytes of the packet train that measures bandwidth: what the link carries in 50 ms, clamped to a
+ * range.
+ */
 const trainBytes = (bitsPerSecond: number): number =>
   Math.round(Math.min(250_000, Math.max(16 * 1_400, (bitsPerSecond / 8) * 0.05)));
 
-/** Probes a second that each link of a period gets now. */
+/** Returns the current number of probes per second for each link of a period. */
 export function probeRate(period: Period, nowMs: number): number {
   if (nowMs - period.fromAtMs > closeLookMs) return 1;
   return Math.max(rates.least, Math.min(rates.most, Math.floor(rates.all / Math.max(1, period.links))));
@@ -23,22 +26,22 @@ export function probeRate(period: Period, nowMs: number): number {
 interface PeriodArgs {
   readonly number: number;
   readonly fromAtMs: number;
-  /** Indexes of the faults that are on links. */
+  /** The indexes of the active link faults. */
   readonly faults: readonly number[];
-  /** UIDs of the pods to measure, by name. */
+  /** The UIDs of the pods to measure, by pod name. */
   readonly pods: Readonly<Record<string, string>>;
   readonly links: readonly ShapedLink[];
 }
 
-/** A time in which no link was changed and no pod was replaced, and what probes saw in it. */
+/** A time span in which no link was changed and no pod was replaced, together with its probe results. */
 export class Period {
   readonly number: number;
   readonly fromAtMs: number;
-  /** UIDs of the pods it measures, by name. */
+  /** The UIDs of the measured pods, by pod name. */
   readonly pods: Readonly<Record<string, string>>;
   readonly #faults: readonly number[];
   readonly #tallies: readonly LinkTally[];
-  /** Pods whose counts have been taken since the end. An agent forgets the counts of a pod that dies. */
+  /** The pods whose counts were received after the period ended. An agent discards the counts of a pod that dies. */
   readonly #heard = new Set<string>();
   #toAtMs: number | undefined;
   #isFinished = false;
@@ -55,19 +58,23 @@ export class Period {
     return this.#toAtMs === undefined;
   }
 
-  /** Number of links it measures. */
+  /** The number of measured links. */
   get links(): number {
     return this.#tallies.length;
   }
 
-  /** @param pods Those that can still be measured; the others ended some time before. */
+  /**
+   * Ends the period.
+   *
+   * @param pods The pods that can still be measured. All other pods terminated before the end.
+   */
   end(atMs: number, pods: Period["pods"]): void {
     if (!this.isOpen) return;
     this.#toAtMs = atMs;
     this.#cutShort((pod) => this.pods[pod] !== pods[pod]);
   }
 
-  /** Keeps only its result once nothing more can come, so that a long run does not need more and more memory. */
+  /** Discards the raw samples once no more probes can arrive, so that memory use stays bounded in a long run. */
   finish(nowMs: number): void {
     if (this.#isFinished || this.#toAtMs === undefined || nowMs - this.#toAtMs < afterEndMs) return;
     this.#isFinished = true;
@@ -84,7 +91,11 @@ export class Period {
       }));
   }
 
-  /** @param names Pods by address. */
+  /**
+   * Adds the probe counts of one pod from an agent's report.
+   *
+   * @param names The pod names by address
+   */
   take(
     { name: pod, uid }: Pick<PlacedPod, "name" | "uid">,
     report: AgentReport["pods"][string],

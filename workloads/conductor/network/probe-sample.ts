@@ -3,9 +3,15 @@ import { isPlain } from "../../../schema/links/links.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
 import type { WantedLinks } from "./desired-links.ts";
 
-/** The number of links that are measured at a time: all links of ten members, or one between each two regions of any profile. */
+/**
+ * The maximum number of links probed at a time. It covers all links of ten members, or one link per region pair of any
+ * profile.
+ */
 const mostProbed = 100;
-/** The part of these that faults get first. The rest shows that the faults affect no other link. */
+/**
+ * The number of probed links that is reserved for links with a fault. The rest show that the faults affect no other
+ * link.
+ */
 const mostHit = 80;
 
 export interface ShapedLink {
@@ -24,7 +30,10 @@ export class ProbeSample {
     this.#wanted = wanted;
   }
 
-  /** Prefers links with a fault, then one link between each two regions, then changed links, then those of the last sample. */
+  /**
+   * Chooses links in this order: links with a fault, one link per region pair, other shaped links, then the previous
+   * sample.
+   */
   choose(pods: readonly PlacedPod[]): ShapedLink[] {
     const byNode = [...Map.groupBy(pods, ({ node }) => node).values()];
     const turns = byNode.flatMap((own) => own.map(({ name }, turn) => ({ name, turn })));
@@ -63,7 +72,7 @@ const distinct = (links: readonly Link[]): Link[] => [
   ...new Map(links.map((link) => [`${link.from} ${link.to}`, link])).values(),
 ];
 
-/** Visits all links in rounds in which each pod is the receiver once, and returns the first that match. */
+/** Returns the first `count` links that match. Links are visited in rounds in which each pod is the receiver once. */
 function firstLinks(pods: readonly string[], count: number, matches: (link: Link) => boolean): Link[] {
   const found = [] as Link[];
   const others = pods.length - 1;

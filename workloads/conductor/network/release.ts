@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { combined } from "../../../schema/links/links.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 
-/** How long the restored links are probed after the last fault on links, once the delayed packets have arrived. */
+/** How long the restored links are probed after the last link fault has ended and its delayed packets have arrived. */
 const restoredLinksMs = 10_000;
 
 /**

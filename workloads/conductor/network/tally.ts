@@ -1,19 +1,21 @@
 import type { Link, LinkShape, MeasuredLink } from "../../../schema/links/links.ts";
 
-/** Delays of this many probes of a link and period are kept; later ones take the place of the oldest. */
+/** The maximum number of delay samples per link and period. Newer samples overwrite the oldest. */
 const keptDelays = 4_096;
-/** The same for packets that measure a bandwidth. */
+/** The maximum number of bandwidth samples per link and period. */
 const keptRates = 1_024;
-/** A probe is known again among so many before the newest: more than are under way on the slowest link. */
+/**
+ * The number of recent sequence numbers kept to detect duplicates. It exceeds the probes in flight on the slowest link.
+ */
 const keptNumbers = 4_096;
 
-/** Probes of one link in one period, added up as agents report them. */
+/** Accumulates the probe results of one link in one period from the agents' reports. */
 export class LinkTally {
   readonly link: Link;
   readonly shape: LinkShape | undefined;
-  /** Numbers of recent probes. */
+  /** The sequence numbers of recent probes. */
   readonly #seen = new Set<number>();
-  /** No smaller number is in {@link #seen}. */
+  /** A lower bound for the sequence numbers in {@link #seen}. */
   #smallest = 0;
   readonly #delaysUs: number[] = [];
   readonly #rates: number[] = [];
@@ -31,7 +33,7 @@ export class LinkTally {
     this.shape = shape;
   }
 
-  /** @param count Probes sent since the period began. */
+  /** @param count The number of probes sent since the period started */
   sent(count: number): void {
     this.#sent = Math.max(this.#sent, count);
   }
@@ -51,7 +53,7 @@ export class LinkTally {
     }
   }
 
-  /** Packets that were sent one right after the other. */
+  /** Records a bandwidth sample from a train of back-to-back packets. */
   train(bytes: number, us: number): void {
     if (us <= 0) return;
     this.#rates[this.#trains % keptRates] = (bytes * 8 * 1e6) / us;
@@ -59,14 +61,14 @@ export class LinkTally {
   }
 
   /**
-   * The pod at one end was gone before the period ended: probes after the last that came say nothing of the link. Where
-   * none was to come, all count.
+   * Records that the pod at one end terminated before the period ended. Probes sent after the last received one then do
+   * not count as lost. On a cut link, where no probe should arrive, all probes still count.
    */
   cutShort(): void {
     this.#isCutShort = this.shape?.cut !== true;
   }
 
-  /** Keeps the result alone; nothing more will come. */
+  /** Computes the final result and frees the samples. */
   finish(): void {
     this.#final = this.result();
     this.#seen.clear();
@@ -80,7 +82,7 @@ export class LinkTally {
     const at = (share: number): number => (delays[Math.floor(share * (delays.length - 1))] ?? 0) / 1000;
     const rates = this.#rates.toSorted((a, b) => a - b);
     const { reorder = 0, reorderMs = 0, jitterMs = 0 } = this.shape ?? {};
-    // The p5 is a delay at the lower end of the jitter.
+    // The p5 delay approximates the lower end of the jitter range.
     const heldFromUs = (at(0.05) + 0.9 * jitterMs + reorderMs / 2) * 1000;
     return {
       ...this.link,
