@@ -2,7 +2,10 @@ import { formatProblem } from "../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment, networkNeededBy } from "../schema/load.ts";
 import type { CommonOptions, Session } from "./terminal/session.ts";
 
-/** Reads an experiment and prints its warnings. Keramik's Simulation alone is for the deployed network that it names. */
+/**
+ * Reads an experiment and prints its warnings. A Keramik Simulation without a Network file runs on the deployed network
+ * that it names.
+ */
 export async function readExperiment(
   files: readonly string[],
   session: Session,

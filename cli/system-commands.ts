@@ -1,4 +1,4 @@
-/** Entries of verbs.ts for system-specific commands. */
+/** The system-specific entries of the command list in cli/command-list.ts. */
 export const systemVerbs = {
   "kv [options] <experiment> [command...]": "send a command to a deployed key-value store, or open a prompt",
 };

@@ -1,4 +1,4 @@
-/** The package `orrery/checker`: the interface for checkers of your own. All exports are stable. */
+/** The package `orrery/checker`: the interface for custom checkers. All exports are stable. */
 import type { Checker } from "../checkers/checker.ts";
 
 export { html, table } from "../analysis/report/html/markup.ts";

@@ -1,4 +1,7 @@
-/** The package `orrery/components`: what Orrery deploys, for Pulumi programs of one's own. All exports are a promise. */
+/**
+ * The package `orrery/components`: Orrery's Pulumi components, for use in custom Pulumi programs. All exports are
+ * stable.
+ */
 import type * as k8s from "@pulumi/kubernetes";
 import type { ClusterTarget } from "../components/cluster-target.ts";
 import { pulledReference } from "../targets/images.ts";
@@ -28,26 +31,29 @@ export { Simulation, type SimulationArgs } from "../components/simulation.ts";
 
 /** Arguments of {@link clusterTarget}. */
 export interface ClusterTargetArgs {
-  /** Provider of the cluster. */
+  /** The Kubernetes provider for the cluster. */
   readonly provider: k8s.Provider;
-  /** References of images by name, such as `kv` and `driver`; `npx orrery images push` prints them. */
+  /** Image references by name, such as `kv` and `driver`. `npx orrery images push` prints them. */
   readonly images?: Readonly<Record<string, string>>;
-  /** IngressClass for web apps. @default none is made */
+  /** The IngressClass for web apps. @default no Ingress is created */
   readonly ingressClass?: string;
-  /** StorageClass of volumes. @default the cluster's own */
+  /** The StorageClass for volumes. @default the cluster's default class */
   readonly storageClass?: string;
-  /** Addresses of Services, for NetworkPolicies. @default all; the ports still hold */
+  /** The address range of Services, for NetworkPolicies. @default all addresses, with ports still restricted */
   readonly serviceCidr?: string;
-  /** Addresses of the API server as pods see them, for NetworkPolicies. @default all; the ports still hold */
+  /**
+   * The address range of the API server as seen from pods, for NetworkPolicies. @default all addresses, with ports
+   * still restricted
+   */
   readonly apiServerCidr?: string;
   /** Port of the API server behind its Service, for NetworkPolicies. @default 443 and 6443 are allowed */
   readonly apiServerPort?: number;
-  /** Pods may run images of public registries. @default true */
+  /** Whether pods can pull images from public registries. @default true */
   readonly pullsImages?: boolean;
 }
 
 /**
- * A cluster that a Pulumi program has already, as the components want it.
+ * Wraps a Pulumi program's existing cluster as the target that Orrery's components expect.
  *
  * ```ts
  * const target = clusterTarget({provider: cluster.provider, images: config.requireObject("images")});

@@ -1,4 +1,7 @@
-/** The package `orrery/connector`: what drivers need to talk to members of a system of one's own. All exports are a promise. */
+/**
+ * The package `orrery/connector`: the interface for connectors, which drivers use to send operations to a custom
+ * system. All exports are stable.
+ */
 export type { Endpoint, RunSpec } from "../schema/run/spec.ts";
 export type {
   ConnectOptions,

@@ -1,4 +1,4 @@
-/** The package `orrery`: experiments as values, results as data. All that is exported here is a promise to its users. */
+/** The package `orrery`: defines and reads experiments, and analyzes and compares results. All exports are stable. */
 import { resolve } from "node:path";
 import { type CompareNamedOptions, compareNamed } from "../analysis/compare/comparison-input.ts";
 import { analyseRun } from "../analysis/summary.ts";
@@ -23,14 +23,14 @@ export type {
 } from "../schema/systems/custom-connector.ts";
 
 /**
- * Judges the results of a run, and writes nothing.
+ * Computes the summary and verdict of a run without writing any files.
  *
  * @param runFolder `results/<experiment>/<run-id>`
- * @throws InputError when there is no such folder; damaged results make the run invalid
+ * @throws InputError if the folder does not exist. Damaged results make the run invalid instead.
  */
 export const analyse = async (runFolder: string): Promise<Summary> => (await analyseRun(runFolder)).summary;
 
-/** Settings of {@link compare}: what `orrery compare` takes, and where runs and baselines are. */
+/** Options for {@link compare}: those of `orrery compare`, plus the folders that hold runs and baselines. */
 export interface CompareOptions extends CompareNamedOptions {
   /** @default "results" */
   readonly results?: string;
@@ -39,11 +39,11 @@ export interface CompareOptions extends CompareNamedOptions {
 }
 
 /**
- * Compares runs with a baseline, and writes nothing.
+ * Compares runs with a baseline without writing any files.
  *
  * @param baseline Run folders, `<experiment>/<run-id>`, or the name of a stored baseline
- * @param candidate The same
- * @throws InputError when one of them is not there, or they cannot be compared
+ * @param candidate The runs to evaluate, in the same formats as `baseline`
+ * @throws InputError if a run or baseline does not exist, or if the runs are not comparable
  */
 export async function compare(
   baseline: readonly string[],

@@ -3,7 +3,7 @@ import { InputError } from "../schema/errors.ts";
 import type { DataChange } from "../schema/results/preview.ts";
 
 /**
- * Refuses an update that would lose stored data. Both the CLI and the Pulumi program call this function.
+ * Rejects an update that would lose stored data. Both the CLI and the Pulumi program call this function.
  *
  * @param options `override` is the flag or command that the error suggests; `at` is the experiment file
  * @returns true if data will be lost, which requires `isAllowed`

@@ -7,13 +7,22 @@ import { type Changes, experimentFiles, type LoadedExperiment, loadExperiment } 
 import { deployExperiment } from "./program.ts";
 
 /**
- * The Pulumi program that plain `pulumi` runs: one experiment on one cluster target. Configuration, all below `orrery:`:
- * `experiment` (path of the file, or several in JSON), `set` (other values of its fields, by path), `target` (a name of
- * targets/registry.ts), `context`, `images` (name to reference), `options` (of the target), `rootSecret` (secret, made by
- * `orrery init`), `run` (id of the run to carry out; absent: network only) and `expires` (when the network's `ttl` is over).
+ * The entry point for the `pulumi` CLI. It deploys one experiment to one cluster target. The configuration keys, all
+ * prefixed with `orrery:`, are:
+ *
+ * - `experiment`: the file path, or several paths as JSON
+ * - `set`: field overrides, by path
+ * - `target`: a target name from targets/registry.ts
+ * - `context`: the kubeconfig context
+ * - `images`: image references, by name
+ * - `options`: the options of the target
+ * - `rootSecret`: the secret that `orrery init` generates
+ * - `run`: the ID of the run to execute; if absent, only the network is deployed
+ * - `expires`: the time at which the network's `ttl` expires
  */
 const config = new pulumi.Config("orrery");
-const project = dirname(process.cwd()); // the engine starts programs in the folder of `main`, which is <project>/stacks
+// Pulumi runs a program in the folder of its `main` file, which is <project>/stacks.
+const project = dirname(process.cwd());
 
 /** Reads the experiment that the configuration names. */
 async function readExperiment(): Promise<LoadedExperiment> {

@@ -1,19 +1,19 @@
 import { stringify } from "yaml";
 import { type RenderedResource, withoutSecrets } from "./render.ts";
 
-/** A file of a rendered folder. */
+/** A generated file, with its path relative to the output folder. */
 export interface RenderedFile {
   readonly path: string;
   readonly text: string;
 }
 
-/** Objects that have to be there before others are applied. */
+/** The kinds that must be applied before all others, in order. */
 const first = ["Namespace", "StorageClass", "ServiceAccount", "Role", "ClusterRole", "Secret", "ConfigMap"];
 
-/** Treatment of secret values: left out, so that the text can be shown, or written, so that it can be applied. */
+/** Whether secret values are masked, so that the output is safe to show, or included, so that it can be applied. */
 export type Secrets = "left out" | "written";
 
-/** Kubernetes manifests of a graph, as a YAML stream. */
+/** Renders the Kubernetes objects of a resource graph as a multi-document YAML stream. */
 export function manifests(resources: readonly RenderedResource[], secrets: Secrets = "left out"): string {
   return kubernetesObjects(resources)
     .map((resource) => objectText(resource, secrets))
@@ -21,8 +21,9 @@ export function manifests(resources: readonly RenderedResource[], secrets: Secre
 }
 
 /**
- * A Kustomize base: one file an object and a kustomization.yaml that names them. Secrets become entries of a
- * secretGenerator that reads `secrets/<name>/<key>`; files which whoever deploys has to provide where they are left out.
+ * Renders a Kustomize base: one file per object, and a kustomization.yaml that lists them. Secrets become
+ * secretGenerator entries that read `secrets/<name>/<key>`. If secret values are left out, the user must provide those
+ * files.
  */
 export function kustomization(
   resources: readonly RenderedResource[],
@@ -49,7 +50,7 @@ export function kustomization(
   ];
 }
 
-/** Readers of manifests go by YAML 1.1, to which a plain `off`, `yes` or `0o644` is no text. */
+/** Kubernetes tools parse YAML 1.1, so strings such as `off`, `yes` and `0o644` must be quoted. */
 const forKubernetes = { compat: "yaml-1.1" } as const;
 
 const objectText = (resource: RenderedResource, secrets: Secrets): string =>
@@ -69,7 +70,7 @@ function secretGenerator({ inputs }: RenderedResource): unknown {
   };
 }
 
-/** The values of a Secret where {@link secretGenerator} has them read. */
+/** Returns a Secret's values as files at the paths that {@link secretGenerator} refers to. */
 function secretFiles({ inputs }: RenderedResource): RenderedFile[] {
   if (inputs.kind !== "Secret") return [];
   const { name } = metadataOf(inputs);
@@ -83,19 +84,20 @@ function secretFiles({ inputs }: RenderedResource): RenderedFile[] {
 export interface OperatorStackSettings {
   /** Stack name, e.g. `kv-eks`. */
   readonly stack: string;
-  /** Git repository that holds the project, and what of it is deployed. */
+  /** The Git repository that holds the project. `branch` is the branch to deploy. */
   readonly repository: string;
   readonly branch: string;
-  /** Stack configuration without the `orrery:` prefix; secret values do not belong here. */
+  /** The stack configuration, without the `orrery:` prefix. It must not contain secret values. */
   readonly config: Readonly<Record<string, string | undefined>>;
   readonly namespace: string;
 }
 
 /**
- * A `Stack` of the Pulumi Kubernetes Operator 2, with the ServiceAccount its workspace pod runs as. The operator runs
- * the same program as `pulumi up`; the root secret and the passphrase come from the Secret `<stack>-pulumi`.
+ * Renders a `Stack` for version 2 of the Pulumi Kubernetes Operator, with the ServiceAccount for its workspace pod. The
+ * operator runs the same program as `pulumi up`, and reads the root secret and the passphrase from the Secret
+ * `<stack>-pulumi`.
  *
- * Fields: pulumi/pulumi-kubernetes-operator, `pulumi.com/v1` Stack.
+ * The fields follow the `pulumi.com/v1` Stack of pulumi/pulumi-kubernetes-operator.
  */
 export function operatorStack(settings: OperatorStackSettings): string {
   const { stack, namespace } = settings;
@@ -134,7 +136,10 @@ export function operatorStack(settings: OperatorStackSettings): string {
   return objects.map((object) => stringify(object, forKubernetes)).join("---\n");
 }
 
-/** The Kubernetes objects in an order they can be applied in; those Pulumi would name are named as in the program. */
+/**
+ * Returns the Kubernetes objects in an order in which they can be applied. Objects that Pulumi would auto-name get
+ * their logical name.
+ */
 function kubernetesObjects(resources: readonly RenderedResource[]): RenderedResource[] {
   const rank = ({ inputs }: RenderedResource) => {
     const at = first.indexOf(String(inputs.kind));

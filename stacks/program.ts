@@ -12,10 +12,10 @@ import { planUpdate } from "./stored-data.ts";
 type Outputs = Pick<Simulation, "namespace" | "endpoints" | "members" | "readyReplicas" | "conductor">;
 
 /**
- * The Pulumi program: deploys an experiment to the cluster that the configuration of the stack names. The command line runs
- * it in its own process, with the experiment that it has read; for plain `pulumi` there is main.ts.
+ * The Pulumi program. It deploys an experiment to the cluster that the stack's configuration selects. The Orrery CLI
+ * calls it in-process with an experiment that is already loaded, and the `pulumi` CLI calls it through stacks/main.ts.
  *
- * @throws InputError or EnvironmentError when the experiment cannot be deployed as it is; nothing is changed then
+ * @throws InputError or EnvironmentError if the experiment cannot be deployed. In that case nothing is changed.
  */
 export async function deployExperiment(loaded: LoadedExperiment): Promise<Outputs> {
   requireKnownKeys();
@@ -46,13 +46,14 @@ export async function deployExperiment(loaded: LoadedExperiment): Promise<Output
     deployed: { ...plan.deployed, keepsSizes },
     ...projectCode,
     ...(run === undefined ? {} : { run }),
-    // After that time `orrery gc` would delete at once whatever plain pulumi deploys.
+    // An expiry time in the past is ignored. Otherwise `orrery gc` would immediately delete a network deployed with the
+    // `pulumi` CLI.
     ...(expires === undefined || Date.parse(expires) < Date.now() ? {} : { expires }),
   });
   return { namespace, endpoints, members, readyReplicas, conductor };
 }
 
-/** @throws EnvironmentError for keys that would have no effect */
+/** @throws EnvironmentError for unknown `orrery:` configuration keys, which would have no effect */
 function requireKnownKeys(): void {
   const known = ["experiment", "set", "target", "context", "images", "options", "rootSecret", "run", "expires"];
   const keys = Object.keys(pulumi.runtime.allConfig()).filter((key) => key.startsWith("orrery:"));

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
-/** One resource of a program that ran without engine and cluster. */
+/** A resource registered by a Pulumi program that ran against mocks, without an engine or a cluster. */
 export interface RenderedResource {
   /** Type token, e.g. `kubernetes:core/v1:Service`. */
   readonly type: string;
-  /** Pulumi name, and the types of its parents in the URN. */
+  /** The logical Pulumi name. `urn` also includes the types of the resource's parents. */
   readonly name: string;
   readonly urn: string;
   readonly custom: boolean;
@@ -12,20 +12,22 @@ export interface RenderedResource {
   readonly inputs: Readonly<Record<string, unknown>>;
   /** Paths of the inputs that are secret. */
   readonly secrets: readonly string[];
-  /** Paths of the inputs that stay as they are once the resource is made (`ignoreChanges`). */
+  /** The paths of the inputs that are not updated after the resource is created (`ignoreChanges`). */
   readonly kept?: readonly string[];
 }
 
-const secretSignature = "4dabf18193072939515e22adb298388d"; // marks special values on the engine's wire
+// Pulumi's wire protocol marks secrets and other special values with this key.
+const secretSignature = "4dabf18193072939515e22adb298388d";
 
 /**
- * Runs a Pulumi program against mocks and returns every resource it would make, in the order of registration.
- * Nothing is contacted; a call of a provider function fails, since nothing here could answer it truthfully.
+ * Runs a Pulumi program against mocks and returns every resource that it would create, in registration order. No
+ * cluster or provider is contacted, so any call to a provider function fails.
  *
- * @param learned What a provider would know of a resource once it is made; with it, ids and outputs are known too
- * @param found What a provider would find of a resource that the program only reads; such a one is not in the result
+ * Calls must not overlap, because Pulumi's runtime state is process-wide.
  *
- * Shares Pulumi's process-wide state: one at a time.
+ * @param mockOutputs Returns the provider's outputs for a created resource. If given, IDs and outputs are known values.
+ * @param mockExisting Returns the state of an existing resource that the program only reads. Such resources are not in
+ * the result.
  */
 export async function render(
   build: () => void | Promise<void>,
@@ -54,7 +56,8 @@ export async function render(
     learned === undefined,
     "organization",
   );
-  let failure: unknown; // kept aside: a program that throws would leave Pulumi's own promises unhandled
+  // The error is rethrown later, because throwing inside the program would leave Pulumi's promises unhandled.
+  let failure: unknown;
   await pulumi.runtime.runInPulumiStack(async () => {
     pulumi.runtime.registerStackTransformation((registered) => {
       made.push(registered);
@@ -67,7 +70,8 @@ export async function render(
     }
     return {};
   });
-  await pulumi.runtime.disconnect(); // what a failed program registered must not reach the next one's mocks
+  // Drain pending registrations, so that those of a failed program do not reach the next program's mocks.
+  await pulumi.runtime.disconnect();
   if (failure !== undefined) {
     throw failure;
   }
@@ -115,7 +119,7 @@ function unwrap(value: unknown, path: string, secrets: string[]): unknown {
   );
 }
 
-/** The inputs of a resource for people to read: every secret value replaced, the names of its fields kept. */
+/** Returns a resource's inputs for display, with secret values masked and their keys kept. */
 export function withoutSecrets({ inputs, secrets }: RenderedResource): unknown {
   const hidden = new Set(secrets);
   const mask = (value: unknown, path: string, secret: boolean): unknown => {
@@ -133,7 +137,7 @@ export function withoutSecrets({ inputs, secrets }: RenderedResource): unknown {
   return mask(inputs, "", false);
 }
 
-/** Name of the Kubernetes object, or of Pulumi's resource where it has none. */
+/** Returns the name of the Kubernetes object, or the Pulumi resource name if the object has none. */
 export const objectName = ({ inputs: { metadata }, name }: RenderedResource): string =>
   isRecord(metadata) && "name" in metadata ? String(metadata.name) : name;
 

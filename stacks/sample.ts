@@ -9,7 +9,7 @@ import { InputError } from "../schema/errors.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import { type RenderedResource, render } from "./render.ts";
 
-/** A target whose every answer is fixed, so that what is rendered on it can be recorded and compared. */
+/** Returns a cluster target with fixed values, so that rendered resources can be snapshotted and compared. */
 export function sampleTarget(overrides: Partial<ClusterTarget> = {}): ClusterTarget {
   return {
     name: "local",
@@ -22,27 +22,29 @@ export function sampleTarget(overrides: Partial<ClusterTarget> = {}): ClusterTar
   };
 }
 
-/** Stands where a stack's root secret would; what is rendered with it is for reading, not for deploying. */
+/**
+ * A placeholder for a stack's root secret. Resources rendered with it are for inspection only and must not be deployed.
+ */
 const sampleSecret = "5e".repeat(32);
 
 /** Settings of {@link sampleGraph}. */
 export interface SampleSettings {
-  /** Id of a run to include. */
+  /** The ID of a run whose resources are included. */
   readonly run?: string;
   readonly target?: Partial<ClusterTarget>;
   readonly rootSecret?: string;
-  /** Objects of the experiment that are there already. */
+  /** The experiment's objects that are already deployed. */
   readonly deployed?: Deployed;
 }
 
-/** Stands for what a Secret of the user's holds, as {@link sampleSecret} does for the stack's own. */
+/** Returns placeholder contents for a user-provided Secret, as {@link sampleSecret} does for the root secret. */
 const found = (type: string): Record<string, unknown> =>
   type === "kubernetes:core/v1:Secret" ? { data: { sample: Buffer.from(sampleSecret).toString("base64") } } : {};
 
 /**
- * Every resource of an experiment on {@link sampleTarget}; nothing is contacted, and the same input gives the same.
+ * Renders every resource of an experiment on {@link sampleTarget}. It contacts no cluster and is deterministic.
  *
- * @throws InputError when the experiment cannot be on this target
+ * @throws InputError if the experiment cannot be deployed to this target
  */
 export async function sampleGraph(experiment: Experiment, settings: SampleSettings = {}): Promise<RenderedResource[]> {
   const projectCode = await projectCodeOf(experiment);

@@ -13,10 +13,11 @@ import type { DataPlace } from "../targets/volumes.ts";
 import { refuseDataLoss } from "./data-loss.ts";
 
 /**
- * Plans the update of a stack so that its data can still be used afterwards; changes nothing yet.
+ * Plans a stack update that keeps the stored data usable. It changes nothing itself.
  *
- * @returns the plan, and what prepares volumes for it: they outlive their StatefulSets, and grow where it has larger ones
- * @throws InputError with every field that would cost data
+ * @returns the plan, and a `prepare` function that makes volumes outlive their StatefulSets and expands those that the
+ * plan enlarges
+ * @throws InputError that lists every field whose change would lose data
  */
 export async function planUpdate(
   loaded: LoadedExperiment,
@@ -34,7 +35,8 @@ export async function planUpdate(
   if (plan.changes.length === 0 && !deployed.sets.some(({ deletesVolumes }) => deletesVolumes)) {
     return { plan, prepare: async () => undefined };
   }
-  const { changesOfData, growVolumes, retainVolumes } = await import("../targets/volumes.ts"); // loads slowly
+  // Imported lazily, because it loads slowly.
+  const { changesOfData, growVolumes, retainVolumes } = await import("../targets/volumes.ts");
   const there = await place();
   const data = asDeployed(deployed, plan.wanted);
   refuseDataLoss(await changesOfData(there, plan.known, data), { override });
@@ -48,8 +50,8 @@ export async function planUpdate(
 }
 
 /**
- * The stack's objects, from its own state. An update that ended early may have left volumes without their StatefulSet; only
- * the cluster knows of these.
+ * Returns the stack's deployed objects from its Pulumi state. An interrupted update may have left volumes without their
+ * StatefulSet, so in that case the claims are read from the cluster.
  */
 async function deployedNow(wanted: StoredData, place: () => Promise<DataPlace>): Promise<Deployed> {
   const resources = await resourcesInState();
@@ -67,7 +69,7 @@ async function kubeConfigOf(name: TargetName, settings: TargetSettings): Promise
   const { kubeConfigOf } = await import("../targets/kube-client.ts");
   const { runningCluster } = await import("../targets/registry.ts");
   if (name !== "context" || settings.context !== undefined) return kubeConfigOf(await runningCluster(name, settings));
-  const config = new KubeConfig(); // of the cluster this program runs in
+  const config = new KubeConfig(); // Without a context, use the cluster that this program runs in.
   config.loadFromCluster();
   return config;
 }

@@ -26,24 +26,25 @@ import {
   withFieldManagers,
 } from "./stack-recovery.ts";
 
-/** As long as the Kubernetes plugin waits for a deletion of its own. */
+/** Matches the Kubernetes plugin's own timeout for deletions. */
 const deletionTimeoutMs = 600_000;
 
-/** An ISO time without seconds: Pulumi would write one with seconds in another way. */
+/** Formats a time as ISO 8601 without seconds, because Pulumi would reformat a timestamp that has seconds. */
 const minuteOf = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16)}Z`;
 
 /**
- * State of a stack in a cluster: `nothing` was deployed, it is `deployed` there, it is `lost` because the cluster was made
- * anew or somebody deleted the namespace, or it was deployed to another cluster and is `lost elsewhere`.
+ * Whether a stack's resources exist in a cluster. `nothing`: the stack has deployed nothing. `deployed`: they exist in
+ * this cluster. `lost`: the cluster was recreated or the namespace was deleted. `lost elsewhere`: they were deployed to
+ * another cluster and no longer exist.
  */
 export type Presence = "nothing" | "deployed" | "lost" | "lost elsewhere";
 
-/** A stack as `pulumi` and `orrery` share it. */
+/** The Pulumi stack of an experiment. The `pulumi` and `orrery` CLIs can both operate on it. */
 export class ExperimentStack {
   readonly name: string;
   readonly #settings: PulumiSettings;
   readonly #console: Console;
-  /** Output of `pulumi stack export`; undefined until it is needed, and after an operation. */
+  /** The cached output of `pulumi stack export`. It is loaded on demand and cleared by each operation. */
   #state: Promise<{ readonly deployment?: unknown }> | undefined;
 
   private constructor(name: string, settings: PulumiSettings, console: Console) {
@@ -52,13 +53,13 @@ export class ExperimentStack {
     this.#console = console;
   }
 
-  /** Names of all stacks, in order. */
+  /** Returns the names of all stacks, sorted. */
   static async names(settings: PulumiSettings): Promise<string[]> {
     const stacks: { readonly name: string }[] = JSON.parse(await runPulumi(settings, ["stack", "ls", "--json"]));
     return stacks.map(({ name }) => name).sort();
   }
 
-  /** Opens a stack, or answers undefined when there is none of that name. */
+  /** Opens a stack, or returns undefined if no stack has this name. */
   static async open(name: string, settings: PulumiSettings, console: Console): Promise<ExperimentStack | undefined> {
     await restoreCheckpoint(name, settings.env.PULUMI_BACKEND_URL);
     const stack = new ExperimentStack(name, settings, console);
@@ -71,7 +72,6 @@ export class ExperimentStack {
     }
   }
 
-  /** Makes a stack. */
   static async create(name: string, settings: PulumiSettings, console: Console): Promise<ExperimentStack> {
     await requireOwnStackFile(name);
     const stack = new ExperimentStack(name, settings, console);
@@ -80,10 +80,10 @@ export class ExperimentStack {
   }
 
   /**
-   * Has plain pulumi commands act on this stack, and gives it a root secret if it has none.
+   * Selects this stack for `pulumi` CLI commands, and generates a root secret if it has none.
    *
-   * @param cluster The chosen one, where it runs
-   * @throws EnvironmentError when it is deployed and the settings it was deployed with are somewhere else
+   * @param cluster The chosen cluster, if it is running
+   * @throws EnvironmentError if the stack is deployed but its settings file is not in this project
    */
   async select(cluster?: TargetConnection): Promise<void> {
     await this.#pulumi(["stack", "select"]);
@@ -102,7 +102,7 @@ export class ExperimentStack {
     await configureStack(this.name, values);
   }
 
-  /** @throws RunFailure when it has none */
+  /** @throws RunFailure if the stack has no root secret */
   async rootSecret(): Promise<string> {
     if ((await storedSettings(this.name)).rootSecret === undefined) {
       throw new RunFailure(`stack ${this.name} has no root secret; run \`orrery init\` again`);
@@ -114,12 +114,16 @@ export class ExperimentStack {
     return outputsIn((await this.#read()).deployment);
   }
 
-  /** True when it has made nothing, or nothing is left of it. */
+  /** Returns true if the stack has no resources and no pending operations. */
   async isEmpty(): Promise<boolean> {
     return isEmptyState((await this.#read()).deployment);
   }
 
-  /** @throws InputError when another cluster than this one still has what it deployed */
+  /**
+   * Returns whether the stack's resources exist in the given cluster.
+   *
+   * @throws InputError if they still exist in a different cluster
+   */
   async presence(cluster: TargetConnection): Promise<Presence> {
     const { deployment } = await this.#read();
     const namespace = namespaceIn(deployment);
@@ -130,25 +134,32 @@ export class ExperimentStack {
     return found?.uid === namespace.uid && !found.isLeaving ? "deployed" : "lost";
   }
 
-  /** Returns true if the resources are left over from a first deployment that failed, so that the network has never served. */
+  /**
+   * Returns true if the resources are left over from a failed first deployment, which means that the network has never
+   * served requests.
+   */
   async isLeftOver(): Promise<boolean> {
     return hasUnreadyMembers((await this.#read()).deployment) && hasNeverSucceeded(await this.#history(100));
   }
 
-  /** Forgets what was deployed, without a look at any cluster. Configuration and root secret stay. */
+  /** Removes all resources from the state without contacting a cluster. The configuration and root secret are kept. */
   async forgetDeployed(signals: InterruptSignals): Promise<void> {
     const { deployment } = await this.#read();
     await this.#write({ ...(deployment as object), resources: [], pending_operations: [] }, signals);
   }
 
-  /** @returns what pulumi says, the number of resources that would change, and the engine's events */
+  /**
+   * Runs `pulumi preview`.
+   *
+   * @returns pulumi's output, the number of resources that would change, and the engine events
+   */
   async preview(cluster: TargetConnection, loaded: LoadedExperiment, signals: InterruptSignals) {
     this.#namePlugin();
     const isLost = (await this.presence(cluster)) === "lost";
     if (!isLost && (await this.#isUpgraded(cluster))) await this.#refresh(signals);
     const refresh = isLost ? ["--refresh"] : [];
     const events: EngineEvent[] = [];
-    const { withProgram } = await import("./inline-program.ts"); // loads slowly
+    const { withProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
     const text = await withProgram(loaded, (program) =>
       this.#operate(["preview", "--diff", ...refresh, ...program], signals, (event) => void events.push(event)),
     );
@@ -158,11 +169,11 @@ export class ExperimentStack {
   }
 
   /**
-   * Makes or changes what the program says, after recovering from a command that was killed or failed, and from the loss of
-   * what was deployed.
+   * Runs `pulumi up`. It first recovers the state if the previous command was killed or failed, or if the deployed
+   * resources were lost.
    *
-   * @param cluster The one that {@link presence} was asked about
-   * @param images Gets the images of what is being deployed
+   * @param cluster The cluster that was passed to {@link presence}
+   * @param images A set to which the images being deployed are added
    */
   async up(
     cluster: TargetConnection,
@@ -182,7 +193,7 @@ export class ExperimentStack {
       await this.#refresh(signals);
       await this.#waitForDeletions(signals);
     }
-    const { withProgram } = await import("./inline-program.ts"); // loads slowly
+    const { withProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
     const noteImages = ({ resourcePreEvent }: EngineEvent) => {
       for (const image of imagesIn(resourcePreEvent?.metadata.new?.inputs)) images?.add(image);
     };
@@ -190,9 +201,10 @@ export class ExperimentStack {
   }
 
   /**
-   * Destroys everything the stack made, and what a killed command was making.
+   * Destroys all of the stack's resources, including any that a killed command was still creating.
    *
-   * @throws EnvironmentError when the cluster does not run, does not answer or refuses; nothing is changed then
+   * @throws EnvironmentError if the cluster is stopped, is unreachable or denies access. In that case nothing is
+   * changed.
    */
   async destroy(signals: InterruptSignals): Promise<void> {
     const { deployment } = await this.#read();
@@ -206,13 +218,13 @@ export class ExperimentStack {
     if (await this.#takeOver(signals)) await this.#refresh(signals);
     let deletion: Promise<void> | undefined;
     const onEvent = () => {
-      deletion ??= beginDeletion(deployment); // with the first event, pulumi has locked the stack
+      deletion ??= beginDeletion(deployment); // By the first event, pulumi has locked the stack.
     };
     await explainDeletion(deployment, this.#console.warn, () => this.#change("destroy", signals, onEvent));
     await deletion;
   }
 
-  /** Forgets the stack, its history and its configuration. */
+  /** Removes the stack, including its history and configuration. */
   async remove(): Promise<void> {
     await this.#pulumi(["stack", "rm", "--yes"]);
   }
@@ -221,7 +233,7 @@ export class ExperimentStack {
     this.#console.info(`Kubernetes plugin: ${this.#settings.pluginText}`);
   }
 
-  /** True when a run has given members another version, of which the stack's state need not know. */
+  /** Returns true if a run has changed the members' version, which the stack's state may not reflect. */
   async #isUpgraded(cluster: TargetConnection): Promise<boolean> {
     const namespace = namespaceIn((await this.#read()).deployment);
     if (namespace === undefined || !(await hasUpgradedMembers(cluster, namespace.name))) return false;
@@ -234,18 +246,20 @@ export class ExperimentStack {
     return historySchema.parse(JSON.parse(text));
   }
 
-  /** True when the last command on the stack failed: it may have stopped in the middle of a deletion. */
+  /**
+   * Returns true if the last command on the stack failed. Such a command may have stopped partway through a deletion.
+   */
   async #hasFailed(): Promise<boolean> {
     const [last] = await this.#history(1);
     return last !== undefined && last.result !== "succeeded";
   }
 
   /**
-   * Takes the stack over from a command that was killed: removes its lock, and counts what it was doing as done.
+   * Recovers the stack from a killed command: removes the stale lock and marks pending operations as completed.
    *
-   * @param cluster The stack's cluster, where the way to it may have changed; for an update
-   * @returns true when there was such a command: only a refresh tells how it ended
-   * @throws RunFailure when a command is still running on the stack
+   * @param cluster The stack's cluster. An update passes it, because the connection settings may have changed.
+   * @returns true if a command was killed, in which case the state needs a refresh
+   * @throws RunFailure if a command is still running on the stack
    */
   async #takeOver(signals: InterruptSignals, cluster?: TargetConnection): Promise<boolean> {
     const holders = (await lockHolders(this.#settings.env.PULUMI_BACKEND_URL ?? "", this.name)) ?? [];
@@ -267,14 +281,17 @@ export class ExperimentStack {
     return recovered !== undefined || holders.length > 0;
   }
 
-  /** Brings the state in line with the cluster. */
+  /** Refreshes the state from the cluster and corrects the recorded field managers. */
   async #refresh(signals: InterruptSignals): Promise<void> {
     await this.#change("refresh", signals);
     const managed = withFieldManagers((await this.#read()).deployment);
     if (managed !== undefined) await this.#write(managed, signals);
   }
 
-  /** An interrupted deletion goes on in the cluster. Until it has ended, an update would take the object for present. */
+  /**
+   * Waits for interrupted deletions to finish in the cluster. Until they do, an update would assume that the objects
+   * still exist.
+   */
   async #waitForDeletions(signals: InterruptSignals): Promise<void> {
     const deadline = Date.now() + deletionTimeoutMs;
     for (;;) {
@@ -294,7 +311,7 @@ export class ExperimentStack {
     }
   }
 
-  /** Runs an operation that changes the stack, and shows what is being worked on. */
+  /** Runs an operation that changes the stack, and shows which resources are in progress. */
   async #change(
     verb: "up" | "destroy" | "refresh",
     signals: InterruptSignals,
@@ -308,13 +325,13 @@ export class ExperimentStack {
     });
   }
 
-  /** Runs an operation of the engine; if a command that is gone has left the stack locked, once more without the lock. */
+  /** Runs a Pulumi engine operation. If the stack has a stale lock, it removes the lock and retries once. */
   async #operate(
     args: readonly string[],
     signals: InterruptSignals,
     onEvent: (event: EngineEvent) => void,
   ): Promise<string> {
-    signals.command.throwIfAborted(); // pulumi is told of later signals alone
+    signals.command.throwIfAborted(); // Only interrupts that arrive after this point are forwarded to pulumi.
     this.#state = undefined;
     const quiet = ["--suppress-progress", "--color", "never", "--stack", this.name];
     const run = () => runPulumi(this.#settings, [...args, ...quiet], { signal: signals.children, onEvent });
@@ -333,7 +350,7 @@ export class ExperimentStack {
     }
   }
 
-  /** Removes the lock of a command that is gone. */
+  /** Removes the stale lock of a command that has exited. */
   async #unlock(holders: readonly Holder[]): Promise<void> {
     requireStale(this.name, holders);
     this.#console.warn(`stack ${this.name} was left locked by an interrupted command; removed the stale lock`);

@@ -11,7 +11,7 @@ import type { PreparedTarget } from "./prepare/target.ts";
 export interface ReadyStack {
   readonly stack: ExperimentStack;
   readonly target: PreparedTarget;
-  /** The network was deployed before this command. A first deployment that failed does not count. */
+  /** True if the network was deployed before this command. A failed first deployment does not count. */
   readonly wasDeployed: boolean;
 }
 
@@ -30,7 +30,7 @@ export function newRunId(now: Date): string {
   return now.toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-");
 }
 
-/** Requests after the load are retried, so that one failure does not lose the results. */
+/** Returns the retry options for requests after the load, so that one failed request does not lose the results. */
 export const retryOptions = ({ signals, console }: RunRequest): AskAgainOptions => ({
   signal: signals.command,
   warn: console.warn,

@@ -95,11 +95,15 @@ export async function runOnce(
   }
 }
 
-/** Prepare, plan and check: starts the cluster, builds images and, with `--discard-data`, may destroy the deployed network. */
+/**
+ * Runs the prepare, plan and check stages. It starts the cluster, builds images and, with `--discard-data`, may destroy
+ * the deployed network.
+ */
 export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, session: Session): Promise<ReadyStack> {
   const { console, signals } = session;
 
-  // Prepare and plan. A running cluster is planned first, so that data loss is refused before the slow image builds.
+  // Prepare and plan. If the cluster is already running, planning comes first, so that a change that loses data is
+  // rejected before the slow image builds.
   const { chosen, name, running } = await findCluster(loaded, given, console);
   await requireSupportedFaults(chosen, running, loaded.experiment);
   const planOn = (cluster: TargetConnection) => planOnCluster(chosen, cluster, loaded, given.discardData);
@@ -116,7 +120,7 @@ export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, 
   await attachToCluster(stack, target.connection, session);
   await requireFreeNamespace(stack, target.connection, loaded.experiment.name);
   if (data.changes.length > 0) describeData(data).forEach(console.info);
-  if (data.outcome === "discarded") await stack.destroy(signals); // only with --discard-data
+  if (data.outcome === "discarded") await stack.destroy(signals); // This happens only with `--discard-data`.
   await requireSupportedChange(stack, loaded.experiment);
 
   await stack.configure({ ...(await programFiles(loaded)), ...target.config });
@@ -124,7 +128,7 @@ export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, 
   return { stack, target, wasDeployed };
 }
 
-/** Deploy, load, collect and judge, with progress recorded in the run's journal. */
+/** Runs the deploy, load, collect and judge stages, and records their progress in the run's journal. */
 export async function executeRun(request: RunRequest): Promise<RunOutcome> {
   const { results, loaded, run, stack, console } = request;
   const { connection } = request.target;
@@ -135,7 +139,8 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
   try {
     // Deploy. `pulumi up` also starts the drivers, and exits a few seconds after they have uploaded their results.
     await stack.configure({ run });
-    const loadStarted = new AbortController(); // from then on, faults may stop pods
+    // Once the load has started, faults may stop pods, so pod failures no longer abort the deployment.
+    const loadStarted = new AbortController();
     const deployed = deploy({ ...request, console: journal.console, connection }, loadStarted.signal);
 
     // Load.
@@ -188,7 +193,8 @@ async function collectAndJudge(
 ) {
   try {
     const folder = await collect(request, conductor, completed, nodes);
-    const { judge } = await import("./judge/judge.ts"); // slow to load, and not needed earlier
+    // Imported lazily, because it loads slowly and is not needed earlier.
+    const { judge } = await import("./judge/judge.ts");
     return await judge(folder);
   } catch (error) {
     warnWhereResultsAre(request);

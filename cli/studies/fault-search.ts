@@ -20,11 +20,14 @@ export type FaultStudy = LoadedStudy & { readonly break: FaultSearchRange };
 
 export const searchesFaults = (study: LoadedStudy): study is FaultStudy => study.break !== undefined;
 
-/** A checker that waits for progress after the load, and stops waiting when it sees some, saves that much load after the last fault. */
+/**
+ * Returns how long the load continues after the last fault. It is shorter if a checker waits for recovery after the
+ * load, because that wait ends as soon as the network makes progress.
+ */
 const loadAfterMs = ({ recover }: FaultSearchRange, experiment: Experiment): number =>
   Math.max(Math.min(recover, defaultRecoverMs), recover - (recoveryWaitMs(experiment) ?? 0));
 
-/** The search that a record has come to. */
+/** Rebuilds the state of a fault search by replaying the runs in a study record. */
 export function searchOf({ break: range, seed, base }: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
   const { smaller } = frameOf(base.experiment);
   const plan: SearchPlan = {
@@ -52,17 +55,17 @@ const madeOf = ({ run, seen, tookMs }: StudyRun) => ({
 });
 
 interface SearchSurroundings extends StudySurroundings {
-  /** Folder for the experiments that show what was found. */
+  /** The output folder for the experiments that reproduce the findings. */
   readonly folder: string;
-  /** File of the study, as its user names it. */
+  /** The path of the study file, as the user specified it. */
   readonly file: string;
-  /** Time for this command. */
+  /** The time budget for this command, in milliseconds. */
   readonly budgetMs?: number | undefined;
 }
 
 /**
- * Tries faults until the time is over. The experiment of each finding is in its file from the first sight on, and becomes shorter
- * there.
+ * Runs the fault search until its time is used up. Each finding is written to an experiment file as soon as it is
+ * discovered, and the file is updated as the fault schedule is minimized.
  */
 export async function runSearch(
   study: FaultStudy,

@@ -6,32 +6,32 @@ import { failuresOf, type Settings, type StudyRecord, type StudyRun, settingsTex
 import { newRunId } from "../stages/request.ts";
 import type { Console } from "../terminal/console.ts";
 
-/** A run that is to be made, or has been begun. */
+/** A run of a study that is about to start or has already started. */
 export interface StudyStep {
   readonly run: string;
   readonly settings: Settings;
   readonly loaded: LoadedExperiment;
-  /** The previous run may have damaged the network. */
+  /** True if the previous run may have damaged the network. */
   readonly needsNewNetwork?: boolean;
 }
 
-/** Makes the runs of a study. */
+/** Executes the runs of a study. */
 export interface StudyRunner {
   make(step: StudyStep): Promise<StudyRun>;
-  /** The result of a run whose command died; undefined where nothing is left of it. */
+  /** Recovers the result of a run whose command was killed, or returns undefined if the result is lost. */
   takeUp(step: StudyStep): Promise<StudyRun | undefined>;
 }
 
-/** The means of a study: its runner, its record, the console and the time. */
+/** The dependencies of a study: its runner, record storage, console and clock. */
 export interface StudySurroundings {
   readonly runner: StudyRunner;
-  /** Keeps the record after every change, so that any command can go on from it. */
+  /** Saves the record after every change, so that a later command can resume from it. */
   readonly save: (record: StudyRecord) => Promise<void>;
   readonly console: Pick<Console, "info" | "warn">;
   readonly now: () => Date;
 }
 
-/** Makes the runs of a study one by one, and keeps its record. */
+/** Executes the runs of a study one at a time and keeps its record up to date. */
 export class RecordedRuns {
   readonly #study: Pick<LoadedStudy, "experimentWith">;
   readonly #means: StudySurroundings;
@@ -52,7 +52,7 @@ export class RecordedRuns {
     await this.#means.save(this.#record);
   }
 
-  /** Adds what became of the run that was in progress when the previous command stopped, if there was one. */
+  /** Recovers and records the run that was in progress when the previous command stopped, if any. */
   async takeUp(): Promise<void> {
     if (this.#record.current === null) return;
     const { run, settings } = this.#record.current;
@@ -62,7 +62,11 @@ export class RecordedRuns {
     await this.#add(await this.#means.runner.takeUp({ run, settings, loaded }));
   }
 
-  /** @param text What the run is for, said before it begins */
+  /**
+   * Executes and records one run.
+   *
+   * @param text A description of the run, printed before it starts
+   */
   async make(settings: Settings, text: string, needsNewNetwork = false): Promise<StudyRun> {
     const { runner, console, now } = this.#means;
     const run = newRunId(now());

@@ -12,14 +12,17 @@ export interface StudyOptions extends ResultsOptions {
   readonly destroy?: boolean;
 }
 
-/** Makes the runs that are missing, and the reports of all there are, also when it is interrupted. */
+/**
+ * Executes a study's remaining runs and writes the reports for all completed runs, even if the study is interrupted.
+ */
 export async function runOrResume(
   written: LoadedStudy,
   file: string,
   options: StudyOptions,
   session: Session,
 ): Promise<{ readonly record: StudyRecord; readonly page: string }> {
-  const { runStudy, isComplete, newRecord } = await import("./study.ts"); // loads Pulumi, slowly
+  // Imported lazily, because it loads Pulumi, which is slow.
+  const { runStudy, isComplete, newRecord } = await import("./study.ts");
   const { runSearch, searchesFaults } = await import("./fault-search.ts");
   const { StudyRuns } = await import("./study-runs.ts");
   const { supportedSearch } = await import("./supported-search.ts");
@@ -39,7 +42,7 @@ export async function runOrResume(
     const means = { runner, save, console, now: () => new Date(), budgetMs: options.budget };
     if (searchesFaults(study)) await runSearch(study, record, { ...means, folder: options.found, file });
     else await runStudy(study, record, means);
-    // A fault search and twins leave a damaged network.
+    // Fault searches and experiments with twins (duplicated members) leave the network damaged, so it is destroyed.
     await runner.close(
       options.destroy === true || searchesFaults(study) || hasTwins(study),
       record.wasDeployed === true,
@@ -52,7 +55,7 @@ export async function runOrResume(
   return { record, page: resolve(folder, "study.html") };
 }
 
-/** The newest record of this study, if it is of the same experiment. */
+/** Returns the study's latest record, unless the study has changed since then or the user requested a restart. */
 async function unfinished(
   { name, digest, base }: LoadedStudy,
   results: string,

@@ -13,7 +13,7 @@ import type { ReadyStack, RunRequest } from "../stages/request.ts";
 import { setUp } from "../stages/run.ts";
 import type { CommonOptions, Session } from "../terminal/session.ts";
 
-/** The part of an experiment that is deployed, as a text; the same for those that differ in load and faults alone. */
+/** Returns a key for the deployed part of an experiment. Experiments with equal keys can share a deployment. */
 export const deploymentOf = ({ experiment }: Pick<LoadedExperiment, "experiment">): string =>
   JSON.stringify([
     versionsOf(experiment),
@@ -25,7 +25,10 @@ export const deploymentOf = ({ experiment }: Pick<LoadedExperiment, "experiment"
     faultsNeed(experiment, "own-file-system"),
   ]);
 
-/** The stack of a command that makes many runs; its network is deployed anew only where a run needs another one. */
+/**
+ * Manages the stack of a command that executes many runs. The network is redeployed only if a run needs a different
+ * one.
+ */
 export class StackRuns {
   protected readonly options: CommonOptions;
   protected readonly results: string;
@@ -34,7 +37,7 @@ export class StackRuns {
   #opened: ReadyStack | undefined;
   #deployment: string | undefined;
 
-  /** @param base The experiment as its file has it */
+  /** @param base The experiment as written in its file */
   constructor(base: LoadedExperiment, options: CommonOptions, results: string, session: Session) {
     this.#base = base;
     this.options = options;
@@ -42,22 +45,22 @@ export class StackRuns {
     this.session = session;
   }
 
-  /** The network was there before the first run; undefined until then. */
+  /** True if the network existed before the first run. Undefined until that run is prepared. */
   get wasDeployed(): boolean | undefined {
     return this.#opened?.wasDeployed;
   }
 
-  /** The network that a run of the experiment needs is the one that the last run had. */
+  /** Returns true if the experiment can reuse the network of the previous run. */
   isDeployed(loaded: LoadedExperiment): boolean {
     return this.#deployment === deploymentOf(loaded);
   }
 
-  /** Whether the network's data may be destroyed when a run needs a network that cannot use it. */
+  /** Whether the network's data may be destroyed if a run needs a network that is incompatible with it. */
   protected get ownsData(): boolean {
     return false;
   }
 
-  /** Destroys the network with its data, so that the next run has a new one. */
+  /** Destroys the network and its data, so that the next run deploys a new network. */
   protected async renew(loaded: LoadedExperiment): Promise<void> {
     this.session.signals.command.throwIfAborted();
     const { stack } = this.#opened ?? (await setUp(loaded, this.options, this.session));
@@ -65,7 +68,7 @@ export class StackRuns {
     this.#deployment = undefined;
   }
 
-  /** Readies the stack for a run of an experiment. */
+  /** Prepares the stack for a run of an experiment and returns the run's inputs. */
   async request(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
     this.session.signals.command.throwIfAborted();
     if (this.#opened === undefined || !this.isDeployed(loaded)) {
@@ -79,7 +82,10 @@ export class StackRuns {
     return { loaded, stack, target, run, results: this.results, ...this.session };
   }
 
-  /** Points the stack at the experiment's file again and, if asked, destroys it, unless it was deployed before. */
+  /**
+   * Restores the stack's configuration to the base experiment. If `destroy` is true, it also destroys the stack, unless
+   * the stack was already deployed.
+   */
   async close(destroy: boolean, wasDeployed = this.wasDeployed === true): Promise<void> {
     if (this.#opened === undefined) return;
     await this.#opened.stack.configure({ run: undefined, ...(await programFiles(this.#base)) });

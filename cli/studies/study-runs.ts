@@ -22,12 +22,12 @@ import type { CommonOptions, Session } from "../terminal/session.ts";
 import type { StudyRunner, StudyStep } from "./recorded-runs.ts";
 import { deploymentOf, StackRuns } from "./stack-runs.ts";
 
-/** Makes the runs of a study on one stack. */
+/** Executes the runs of a study on one stack. */
 export class StudyRuns extends StackRuns implements StudyRunner {
   readonly #study: LoadedStudy;
   readonly #earlier: StudyRecord | undefined;
 
-  /** @param earlier The record of the study, if an earlier command started it and may have left its network */
+  /** @param earlier The record of the study, if an earlier command started it and may have left its network deployed */
   constructor(study: LoadedStudy, options: CommonOptions, results: string, session: Session, earlier?: StudyRecord) {
     super(study.base, options, results, session);
     this.#study = study;
@@ -48,7 +48,11 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     return this.#studyRun(settings, outcome, { tookMs: performance.now() - beganMs, deployed });
   }
 
-  /** @throws InputError if a network with blocks may be damaged and holds the user's data, which a study never destroys */
+  /**
+   * Replaces a network that may be damaged, if the study owns its data.
+   *
+   * @throws InputError if the network is a blockchain that holds the user's data, which a study never destroys
+   */
   async #replaceNetwork(loaded: LoadedExperiment, run: string): Promise<void> {
     if (this.wasDeployed === undefined) {
       await this.request(loaded, run);
@@ -62,7 +66,10 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     );
   }
 
-  /** The result of a run whose command died, or undefined where there is none, or none that can be had now. */
+  /**
+   * Recovers the result of a run whose command was killed. Returns undefined if there is no result or it cannot be
+   * fetched now.
+   */
   async takeUp({ settings, loaded, run }: StudyStep): Promise<StudyRun | undefined> {
     const folder = join(this.results, loaded.experiment.name, run);
     const outcome = existsSync(folder) ? await judge(folder) : await this.#collect(await this.request(loaded, run));
@@ -76,13 +83,18 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       if (outcome === undefined) await forgetUncollected(this.results, loaded, run);
       return outcome;
     } catch (error) {
-      if (!(error instanceof ServiceUnreachable)) throw error; // a deployment that was killed may have no conductor
+      // If the command was killed during the deployment, the conductor may not exist.
+      if (!(error instanceof ServiceUnreachable)) throw error;
       console.warn(`${error.message}; the study continues without run ${run}`);
       return undefined;
     }
   }
 
-  /** @throws EnvironmentError when one of the study's networks does not fit into the cluster, before any is deployed */
+  /**
+   * On the first call, also runs the preflight checks for every network of the study.
+   *
+   * @throws EnvironmentError if the cluster cannot run one of them. No network has been deployed at that point.
+   */
   override async request(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
     const isFirst = this.wasDeployed === undefined;
     const request = await super.request(loaded, run);

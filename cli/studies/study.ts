@@ -9,7 +9,7 @@ import { searchesFaults, searchOf } from "./fault-search.ts";
 import { RecordedRuns, type StudySurroundings } from "./recorded-runs.ts";
 import { deploymentOf } from "./stack-runs.ts";
 
-/** The record of a study that begins now. */
+/** Creates the record of a new study. */
 export const newRecord = (study: LoadedStudy, now: Date): StudyRecord => ({
   schema: studyRecordVersion,
   study: study.name,
@@ -43,9 +43,9 @@ const planOf = (study: LoadedStudy) => ({
 });
 
 /**
- * Makes the runs that a study still lacks.
+ * Executes the remaining runs of a study.
  *
- * @param budgetMs Time for all runs; as many as fit are made
+ * @param budgetMs The time budget for all runs. Runs that do not fit in it are skipped.
  */
 export async function runStudy(
   study: LoadedStudy,

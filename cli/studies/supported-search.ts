@@ -6,7 +6,10 @@ import { findCluster } from "../stages/prepare/find-cluster.ts";
 import { startClusterAndBuildImages } from "../stages/prepare/target.ts";
 import type { CommonOptions, Session } from "../terminal/session.ts";
 
-/** Starts the cluster of a search that names no fault kinds, and leaves out the kinds that this cluster does not support. */
+/**
+ * For a fault search that uses the default fault kinds, starts the cluster and removes the kinds that the cluster does
+ * not support.
+ */
 export async function supportedSearch(
   study: LoadedStudy,
   options: CommonOptions,
@@ -14,11 +17,13 @@ export async function supportedSearch(
 ): Promise<LoadedStudy> {
   if (study.break?.hasDefaultKinds !== true) return study;
   const loaded = await study.experimentWith({ ...frameOf(study.base.experiment, study.break).settings, faults: "[]" });
-  const { chosen } = await findCluster(loaded, options, { ...session.console, info: () => {} }); // The first run names the target.
+  // Suppress info messages, because the first run prints the target anyway.
+  const { chosen } = await findCluster(loaded, options, { ...session.console, info: () => {} });
   const { connection } = await startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session);
   const kinds = [...new Set(study.break.choices.map(({ fault }) => fault.kind))];
   const unsupported = await unsupportedFaults(chosen, connection, loaded.experiment, kinds);
-  if (unsupported.size === kinds.length) return study; // The preflight checks refuse it, with every reason.
+  // The preflight checks will reject the study and list every reason.
+  if (unsupported.size === kinds.length) return study;
   for (const [reason, entries] of Map.groupBy(unsupported, ([, reason]) => reason)) {
     session.console.warn(`the search omits ${entries.map(([kind]) => kind).join(", ")} on this cluster: ${reason}`);
   }

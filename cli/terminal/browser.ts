@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import type { Console } from "./console.ts";
 
-/** Opens a file or an address in the user's browser; where that fails, says so and goes on. */
+/** Opens a file or URL in the user's browser. A failure only causes a warning. */
 export function openInBrowser(what: string, console: Console): void {
   const opener = process.platform === "darwin" ? "open" : "xdg-open";
   spawn(opener, [what], { detached: true, stdio: "ignore" })

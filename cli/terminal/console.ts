@@ -3,24 +3,24 @@ import { styleText } from "node:util";
 import yoctoSpinner, { type Spinner } from "yocto-spinner";
 import { lineProgress, type Progress, type ProgressStep } from "../../toolchain/progress.ts";
 
-/** Output of a command: progress and remarks on standard error, results on standard output. */
+/** The output of a command. Progress and messages go to standard error, and results to standard output. */
 export interface Console {
-  /** Long work: a moving line on a terminal, plain lines elsewhere. */
+  /** Reports long-running tasks, with a status line on a terminal and plain lines otherwise. */
   readonly progress: Progress;
-  /** One line of information. */
+  /** Prints an informational line. */
   info(text: string): void;
-  /** Something allowed but probably not meant. */
+  /** Prints a warning. */
   warn(text: string): void;
-  /** The command's result: `text` for people, `data` with `--json`. */
+  /** Prints the command's result: `text` by default, or `data` with `--json`. */
   result(text: string, data: unknown): void;
-  /** Replaces the moving line on a terminal; nothing elsewhere. */
+  /** Updates the status line on a terminal. It does nothing if the output is not a terminal. */
   live(text: string): void;
-  /** Takes the moving line away. */
+  /** Clears the status line. */
   settle(): void;
   readonly terminal: boolean;
 }
 
-/** @param json Print results as one JSON document. */
+/** @param json Whether to print results as one JSON document */
 export function createConsole(json: boolean): Console {
   const terminal = stderr.isTTY === true && process.env.CI === undefined;
   const write = (line: string) => void stderr.write(`${line}\n`);
@@ -75,7 +75,7 @@ function terminalParts(): Omit<Console, "result" | "terminal"> {
   };
 }
 
-/** The one line of a terminal that changes in place. */
+/** A terminal line with a spinner that is updated in place. */
 class MovingLine {
   #spinner: Spinner | undefined;
 
@@ -99,7 +99,10 @@ class MovingLine {
   }
 }
 
-/** Work under way, in one line: one task with all that is known of it, several with the time that each will take. */
+/**
+ * Formats the running tasks as one line. A single task shows its full progress; several tasks show only their remaining
+ * times.
+ */
 export function describeTasks(tasks: ReadonlyMap<string, ProgressStep | undefined>): string {
   const describe = ([task, step]: [string, ProgressStep | undefined]) => {
     if (step === undefined) return task;
@@ -122,7 +125,7 @@ function describeStep(step: ProgressStep): string {
   return `${amount}${left}${detail}`;
 }
 
-/** `85` as `1 min 25 s`. */
+/** Formats a duration, e.g. `85` as `1 min 25 s`. */
 export function formatSeconds(seconds: number): string {
   const whole = Math.ceil(seconds);
   return whole < 60 ? `${whole} s` : `${Math.floor(whole / 60)} min ${whole % 60} s`;

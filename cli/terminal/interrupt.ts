@@ -1,4 +1,4 @@
-/** Thrown when the user stopped a command; exit code 130. */
+/** Thrown when the user interrupts a command, which then exits with code 130. */
 export class Interrupted extends Error {
   constructor() {
     super("interrupted");
@@ -6,24 +6,28 @@ export class Interrupted extends Error {
   }
 }
 
-/** npm and cli/orrery.js pass on a signal that the terminal has sent to the whole process group. */
+/**
+ * Signals within this interval count as one, because npm and cli/orrery.js forward a signal that the terminal has
+ * already sent to the entire process group.
+ */
 const sameSignalMs = 500;
 
-/** Signals that an interrupt aborts. */
+/** The abort signals that an interrupt triggers. */
 export interface InterruptSignals {
-  /** The command itself. */
+  /** Stops the command itself. */
   readonly command: AbortSignal;
-  /** Programs it has started, unless the terminal has told them already. */
+  /** Stops child processes. It is not aborted if the terminal has already sent them SIGINT. */
   readonly children: AbortSignal;
 }
 
 let signals: InterruptSignals | undefined;
 
 /**
- * Turns the first SIGINT, SIGTERM or SIGHUP into an abort, so that a command ends in order; a second one ends it at once.
+ * Converts the first SIGINT, SIGTERM or SIGHUP into an abort, so that a command shuts down gracefully. A second signal
+ * exits immediately.
  *
- * On a terminal Ctrl-C reaches pulumi as well, being in the same process group. Passing it on would be the second
- * interrupt, on which pulumi gives up without writing its state; so there the command only waits for pulumi to end.
+ * On a terminal, Ctrl-C also reaches pulumi, which is in the same process group. Forwarding it would be a second
+ * interrupt, which makes pulumi exit without writing its state. In that case the command only waits for pulumi to exit.
  */
 export const interruptSignals = (): InterruptSignals => {
   signals ??= listen();

@@ -7,13 +7,13 @@ import { faultTraits } from "../../schema/faults/faults.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { endOfFault, type FaultEvidence, type RunSpec, type RunStatus, startOfFault } from "../../schema/run/spec.ts";
 
-/** A run in progress; everything the conductor's status and the run's spec say about this moment. */
+/** A snapshot of a run in progress, derived from the conductor's status and the run's spec. */
 export type LiveView = ReturnType<typeof liveView>;
 
-/** A worker that reports every second and was not heard of for this long is called silent. */
+/** Workers report every second. A worker that has not reported for this long is shown as silent. */
 const silentAfterMs = 5_000;
 
-/** Interprets a status by the plan of its run. */
+/** Builds the live view from a run's status and spec. */
 export function liveView(status: RunStatus, spec: RunSpec) {
   const { warmupMs, measureMs } = spec.phases;
   const totalMs = warmupMs + measureMs;
@@ -27,13 +27,13 @@ export function liveView(status: RunStatus, spec: RunSpec) {
     experiment: spec.experiment,
     phase: phaseOf(status, sinceMs, spec),
     elapsedMs: Math.min(Math.max(sinceMs, 0), totalMs),
-    totalMs, // warm-up and measure phase together
-    // Since the load began, all workers.
+    totalMs, // The combined length of the warm-up and measure phases.
+    // Totals over all workers since the load started.
     offered: sum((one) => one.offered),
     completed: sum((one) => one.completed),
     failed: sum((one) => one.failed),
     inFlight: sum((one) => one.inFlight),
-    // Rate of the last second over all workers, and the slowest one's p99: percentiles do not add up.
+    // The total rate in the last second, and the highest p99 of any worker, because percentiles cannot be combined.
     ratePerSecond: sum((one) => one.ratePerSecond),
     p99Ms: p99s.length === 0 ? null : Math.max(...p99s),
     workers: status.workers.map((worker) => liveWorker(worker, status, sinceMs)),
@@ -42,10 +42,16 @@ export function liveView(status: RunStatus, spec: RunSpec) {
   };
 }
 
-/** As long as figures for people look back: a chain answers once a block, and seconds without one are no standstill. */
+/**
+ * The smoothing window for displayed rates. A blockchain responds once per block, so a second without responses is not
+ * a stall.
+ */
 const steadyMs = 10_000;
 
-/** Gives each view of a run the rate of its last seconds, and the last p99 that was measured in them. */
+/**
+ * Returns a function that smooths successive views of a run. It averages the rate over the smoothing window and fills
+ * in the latest p99 measured in that window.
+ */
 export function smoothRates(): (view: LiveView) => LiveView {
   const seen: LiveView[] = [];
   return (view) => {
@@ -95,13 +101,16 @@ function liveFault(fault: FaultEvidence, nowMs: number) {
     kind,
     what: faultText(fault),
     state: applied ? "proved" : overdue ? "not applied" : acted,
-    inMs: (actedAtMs ?? plannedAtMs) - nowMs, // negative once it acts
+    inMs: (actedAtMs ?? plannedAtMs) - nowMs, // Negative once the fault has started.
     members: members.map(({ pod }) => pod),
-    links: linksOf(fault)?.size ?? 0, // one way each
+    links: linksOf(fault)?.size ?? 0, // Each direction counts as one link.
   } as const;
 }
 
-/** Members by what faults did to them; who leads is known only from what a fault's watch saw last. */
+/**
+ * Returns each member's state as affected by faults. The leader is known only from the most recent observation made
+ * during a fault.
+ */
 function membersOf(status: RunStatus, spec: RunSpec) {
   const away = status.faults.filter((fault) => startOfFault(fault) !== null && faultTraits[fault.kind].isAway);
   const pods = spec.endpoints.map(({ pod }) => pod);
@@ -123,7 +132,7 @@ function membersOf(status: RunStatus, spec: RunSpec) {
   });
 }
 
-/** The whole view in one line, for logs and for the moving line of `orrery run`. */
+/** Formats the view as one line, for logs and for the status line of `orrery run`. */
 export function describeLive(view: LiveView): string {
   const applied = view.faults.filter(({ state }) => state === "proved").length;
   return [
@@ -135,18 +144,18 @@ export function describeLive(view: LiveView): string {
   ].join(" · ");
 }
 
-/** Size and colour of a view on a terminal. */
+/** The size and color settings for rendering a view on a terminal. */
 export interface LiveStyle {
   readonly width: number;
   readonly height: number;
   readonly color: boolean;
-  /** Rates of the last seconds, oldest first. */
+  /** The recent per-second rates, oldest first. */
   readonly rates: readonly number[];
 }
 
 type Paint = (style: Parameters<typeof styleText>[0], text: string) => string;
 
-/** The whole view as lines that fit a terminal; workers and members beyond its height are counted, not listed. */
+/** Renders the view to fit a terminal. Workers and members that do not fit are summarized as a count. */
 export function renderLive(view: LiveView, { width, height, color, rates }: LiveStyle): string {
   const paint: Paint = (style, text) => (color ? styleText(style, text, { validateStream: false }) : text);
   const left = Math.max(0, view.totalMs - view.elapsedMs) / 1000;
@@ -181,7 +190,7 @@ function progressBar(share: number, width: number): string {
 
 const levels = "▁▂▃▄▅▆▇█";
 
-/** Values as bars one character wide, from zero to the largest. */
+/** Renders values as bars one character wide, scaled from zero to the largest value. */
 function sparkline(values: readonly number[]): string {
   const most = Math.max(...values, 1);
   return values.map((value) => levels[Math.round((value / most) * (levels.length - 1))] ?? "").join("");
@@ -199,14 +208,16 @@ function workerLine(worker: LiveView["workers"][number], paint: Paint): string {
   const figures = `${formatRate(ratePerSecond).padStart(10)}  p99 ${(p99Ms === null ? "none" : formatMs(p99Ms)).padStart(8)}  ${formatCount(failed)} failed, ${formatCount(inFlight)} in flight`;
   const style = bad ? "yellow" : state === "delivered" ? "green" : "dim";
   const name = `worker ${String(index).padEnd(3)}`;
-  // A worker in any other state has no current figures.
+  // A worker in any other state has no current measurements.
   const isReporting = state === "loading" || state === "delivered";
   return isReporting ? `${name} ${paint(style, state.padEnd(10))} ${figures}` : `${name} ${paint(style, state)}`;
 }
 
 const memberStyles = { gone: "red", "cut off": "red", leader: "bold", back: "green", untouched: "dim" } as const;
 
-/** Members side by side, as many a line as fit. A large network is counted, and only its affected members are listed. */
+/**
+ * Lays out the members in columns. For a large network, it shows counts by state and lists only the affected members.
+ */
 function memberLines({ members }: LiveView, width: number, paint: Paint): string[] {
   const cell = Math.max(...members.map(({ pod }) => pod.length), 4) + 12;
   const perLine = Math.max(1, Math.floor(width / cell));

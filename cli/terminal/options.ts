@@ -1,9 +1,9 @@
 import { Command, InvalidArgumentError } from "commander";
 
-/** An option that may be repeated, and takes several values with commas between. */
+/** Parses a repeatable option that accepts comma-separated values. */
 export const listed = (text: string, before: readonly string[] = []): string[] => [...before, ...text.split(",")];
 
-/** An option that is a whole number from 1. */
+/** Parses an option that must be a positive integer. */
 export function wholeNumber(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) {
@@ -13,9 +13,9 @@ export function wholeNumber(text: string): number {
 }
 
 /**
- * An option of pairs that may be repeated: their second halves by the first.
+ * Returns a parser that collects a repeatable `key=value` option into a record.
  *
- * @param misfit Says what is wrong with a text that is no pair, and how one is written
+ * @param errorMessage The error for a value that is not a pair, including the expected format
  */
 export const pairs =
   (misfit: string) =>
@@ -26,8 +26,8 @@ export const pairs =
   };
 
 /**
- * A command with options that take pairs. Several pairs may follow one option; what is no pair is an argument again:
- * `--image kv=a driver=b file.yaml`.
+ * A command whose options accept `key=value` pairs. Several pairs may follow one flag, and the first word that is not a
+ * pair is a positional argument: `--image kv=a driver=b file.yaml`.
  */
 export class PairsCommand extends Command {
   readonly #flags: readonly string[];

@@ -1,8 +1,8 @@
 import type { Writable } from "node:stream";
 
 /**
- * Lets a command go on when nobody reads its output any more, as with `| head` or a closed terminal. It ends with its
- * own exit code: a run that was judged is not to fail because of its pipe.
+ * Lets a command continue after its output is closed, as with `| head` or a closed terminal. The command keeps its own
+ * exit code, so that a broken pipe cannot fail a run that has a verdict.
  */
 export function surviveClosedPipes(): void {
   for (const stream of [process.stdout, process.stderr]) {
@@ -12,7 +12,10 @@ export function surviveClosedPipes(): void {
   }
 }
 
-/** Aborted when nobody reads a stream any more: for commands that would write to it for ever. */
+/**
+ * Returns a signal that is aborted when the reader closes a stream. Used by commands that would otherwise write
+ * forever.
+ */
 export function readerGone(stream: Writable): AbortSignal {
   const gone = new AbortController();
   stream.once("error", () => gone.abort());

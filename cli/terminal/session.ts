@@ -5,13 +5,13 @@ import { type Console, createConsole } from "./console.ts";
 import { type InterruptSignals, interruptSignals } from "./interrupt.ts";
 import { PairsCommand, pairs } from "./options.ts";
 
-/** Given to every command: its output, and the signals that stop it. */
+/** The console and interrupt signals that every command receives. */
 export interface Session {
   readonly console: Console;
   readonly signals: InterruptSignals;
 }
 
-/** Options that many commands share; those of {@link targetCommand} say where to deploy. */
+/** Options that many commands share. The ones defined by {@link targetCommand} select where to deploy. */
 export interface CommonOptions {
   readonly target?: string;
   readonly context?: string;
@@ -24,11 +24,11 @@ export interface CommonOptions {
 
 /** Options of commands that read or write results. */
 export interface ResultsOptions extends CommonOptions {
-  /** Folder of all results. */
+  /** The results folder. */
   readonly results: string;
 }
 
-/** A command with the options that choose a cluster. */
+/** Creates a command with the options that select a cluster. */
 export function targetCommand(name?: string): Command {
   return new PairsCommand(name, ["-i", "--image", "-T", "--target-option"])
     .option("-t, --target <name>", `cluster target: ${targetNames.join(", ")}`)
@@ -46,7 +46,7 @@ export function targetCommand(name?: string): Command {
     .option("--json", "print the result as JSON");
 }
 
-/** Description of the argument of commands for what is deployed. */
+/** The help text for an argument that identifies a deployed experiment. */
 export const deployedArgument = "experiment file, or the name of the experiment or its stack";
 
 /** The argument of commands that read an experiment. */
@@ -55,22 +55,25 @@ export const filesArgument = [
   "experiment file, or - for standard input; a Keramik Network and Simulation may be two files",
 ] as const;
 
-/** The option of commands that read an experiment's file. */
+/** The `--set` option of commands that read an experiment file. */
 export const setOption = [
   "-s, --set <path=value>",
   "override a field, such as network.peers=20 (repeatable)",
   setting,
 ] as const;
 
-/** A command for a deployed experiment. It accepts the `--set` of `run`, which can change the experiment's name. */
+/**
+ * Creates a command that acts on a deployed experiment. Like `run`, it accepts `--set`, which can change the
+ * experiment's name.
+ */
 export const deployedCommand = (): Command => targetCommand().option(...setOption);
 
-/** Options of commands that deploy an experiment or show what that would change. */
+/** Options of commands that deploy an experiment or preview its deployment. */
 export interface DeploymentOptions extends CommonOptions {
   readonly discardData?: boolean;
 }
 
-/** A command that deploys an experiment, or shows what that would change. */
+/** Creates a command that deploys an experiment or previews its deployment. */
 export function deploymentCommand(): Command {
   return targetCommand()
     .argument(...filesArgument)
@@ -90,10 +93,10 @@ function setting(text: string, before: Changes = {}): Changes {
   return { ...before, [path]: value };
 }
 
-/** Output and interrupts of a session, as long work takes them. */
+/** Returns a session's progress reporter and abort signal, as options for long-running tasks. */
 export const workOptions = ({ console, signals }: Session) => ({ progress: console.progress, signal: signals.command });
 
-/** Begins the session of a command. */
+/** Creates the console and interrupt signals for a command. */
 export const openSession = ({ json = false }: CommonOptions): Session => ({
   console: createConsole(json),
   signals: interruptSignals(),

@@ -20,7 +20,7 @@ import { InputError } from "../../schema/errors.ts";
 import type { Comparison, Finding } from "../../schema/results/comparison.ts";
 import type { Links } from "./links.ts";
 
-/** Runs beside each other: what differs and by how much, and their curves. */
+/** The content of the comparison page: the differences between the runs and their overlaid charts. */
 export interface ComparedRuns {
   readonly header: Html;
   readonly sections: readonly Section[];
@@ -35,8 +35,8 @@ interface Read {
 /**
  * Reads runs and compares them.
  *
- * @param runs By name, `experiment/run`, with their folders; the oldest first
- * @param chosen Names of those that are the baseline; the oldest run where none is
+ * @param runs The runs, oldest first, each with its name (`experiment/run`) and folder
+ * @param chosen The names of the baseline runs. If empty, the oldest run is the baseline.
  */
 export async function compareFolders(
   runs: readonly { readonly name: string; readonly folder: string }[],
@@ -44,7 +44,8 @@ export async function compareFolders(
   links: Links,
 ): Promise<ComparedRuns> {
   const read: Read[] = [];
-  for (const one of runs) read.push({ ...one, analysis: await analyseRun(one.folder) }); // one after the other: they are large
+  // Runs are read sequentially, because they are large.
+  for (const one of runs) read.push({ ...one, analysis: await analyseRun(one.folder) });
   const isBaseline = ({ name }: Pick<Read, "name">): boolean =>
     chosen.length === 0 ? name === runs[0]?.name : chosen.includes(name);
   const comparison = compared(
@@ -81,7 +82,7 @@ const states: Readonly<Record<Finding, "good" | "bad" | "doubt" | "open">> = {
   shown: "open",
 };
 
-/** The comparison, or why these runs cannot be compared. */
+/** Returns the comparison, or the error that explains why the runs cannot be compared. */
 function compared(baseline: readonly Read[], candidate: readonly Read[]): Comparison | InputError {
   try {
     return compareSides(sideOf(baseline), sideOf(candidate)).comparison;

@@ -1,14 +1,18 @@
 import { structuredPatch } from "diff";
 import { type Html, html, nothing } from "../../analysis/report/html/markup.ts";
 
-/** The experiment of a run as it was written. */
+/** The source text of a run's experiment. */
 export interface WrittenExperiment {
-  /** `experiment/run` */
+  /** The name of the run, as `experiment/run`. */
   readonly name: string;
   readonly source: string;
 }
 
-/** @param others Names of runs that it can be held against */
+/**
+ * Renders a run's experiment file, with a diff against `other` if that is given.
+ *
+ * @param others The names of the runs that the user can compare it with
+ */
 export function experimentPage(
   { name, source }: WrittenExperiment,
   other: WrittenExperiment | undefined,

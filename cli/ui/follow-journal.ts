@@ -5,9 +5,9 @@ import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
 import { ifMissing } from "../../toolchain/files.ts";
 import { secondsOf } from "./time-series.ts";
 
-/** A command that has written nothing for so long is gone, or the machine is. */
+/** If the journal is not written for this long, its command is presumed dead. */
 const silentMs = 30_000;
-/** Older remarks of the command are in its terminal. */
+/** The number of messages to keep. Older messages remain visible in the command's terminal. */
 const mostRemarks = 30;
 
 interface Remark {
@@ -16,27 +16,33 @@ interface Remark {
   readonly isWarning: boolean;
 }
 
-/** The progress of a run, as its journal tells it. */
+/** The progress of a run, as read from its journal. */
 export interface Progress {
   beganAtMs: number | null;
   doing: string;
   remarks: Remark[];
   pods: readonly MemberPod[];
-  /** Programs that have ended, the last one first. */
+  /** The containers that have exited, most recent first. */
   ended: NonNullable<JournalLine["ended"]>[];
   spec: RunSpec | undefined;
   status: RunStatus | undefined;
   failed: string | undefined;
 }
 
-/** State of the command that keeps a journal; `gone` where the run is collected or given up, or older than journals. */
+/**
+ * Returns the state of the command that writes a journal. `gone` means that there is no journal: the run was collected
+ * or abandoned, or it predates journals.
+ */
 export async function pulse(journal: string): Promise<"alive" | "silent" | "gone"> {
   const found = await ifMissing(stat(journal), undefined);
   if (found === undefined) return "gone";
   return Date.now() - found.mtimeMs < silentMs ? "alive" : "silent";
 }
 
-/** Reads the journal of a run while it is written. Its last lines can be read after it was removed. */
+/**
+ * Reads a run's journal while it is being written. The file stays open, so its last lines remain readable after it is
+ * deleted.
+ */
 export class JournalReader {
   readonly progress: Progress = {
     beganAtMs: null,
@@ -58,7 +64,7 @@ export class JournalReader {
     this.#file = file;
   }
 
-  /** Takes in what is new; nothing where the journal is gone, and was not read before. */
+  /** Reads any new lines. It does nothing if the journal was deleted before the first read. */
   async read(): Promise<void> {
     this.#handle ??= await ifMissing(open(this.#file), undefined);
     if (this.#handle === undefined) return;

@@ -1,7 +1,10 @@
 import { reportFiles } from "../../analysis/report/write-reports.ts";
 import { studiesFolder } from "../../analysis/results/run-folders.ts";
 
-/** Addresses of the pages, all below the token. Reports lie as in the folder of results: they have links to each other. */
+/**
+ * Returns the URLs of the UI's pages under `root`, which contains the access token. Report URLs mirror the results
+ * folder, because reports link to each other.
+ */
 export function linksBelow(root: string) {
   const part = encodeURIComponent;
   const run = (experiment: string, id: string) => `run=${part(`${experiment}/${id}`)}`;

@@ -14,7 +14,7 @@ interface Followed {
   summary?: Summary | undefined;
 }
 
-/** The newest run whose command is there. */
+/** Returns the newest run whose command is still alive. */
 export async function runUnderWay(results: string): Promise<RunName | undefined> {
   const all = (await experimentNames(results)).map(async (experiment) =>
     (await uncollectedRuns(results, experiment)).map((run) => ({ experiment, run })),
@@ -26,7 +26,7 @@ export async function runUnderWay(results: string): Promise<RunName | undefined>
   return undefined;
 }
 
-/** Draws runs under way, once for all who watch. */
+/** Renders the live page of runs in progress, sharing each rendering among all viewers. */
 export class NowFeed {
   readonly #results: string;
   readonly #links: Links;
@@ -38,7 +38,7 @@ export class NowFeed {
     this.#links = links;
   }
 
-  /** The page's parts as they are now; drawn anew after `everyMs`. */
+  /** Returns the current parts of the page. They are rendered again if they are older than `everyMs`. */
   async parts(name: RunName | undefined, everyMs: number): Promise<Parts> {
     if (name === undefined) return nobodyRuns;
     const key = `${name.experiment}/${name.run}`;
@@ -49,7 +49,7 @@ export class NowFeed {
     return await parts;
   }
 
-  /** Nobody watches any more. */
+  /** Closes the journals and clears the cache. Called when the last viewer disconnects. */
   async rest(): Promise<void> {
     const all = [...this.#followed.values()];
     this.#followed.clear();

@@ -21,7 +21,7 @@ import { type LiveView, liveView, smoothRates } from "../terminal/live.ts";
 import type { JournalReader, Progress } from "./follow-journal.ts";
 import { Drawing } from "./render-throttle.ts";
 
-/** Parts of the page that change while a run lasts, by their ids, in the order in which they stand there. */
+/** The titles of the page parts that change during a run, by ID, in page order. */
 export const partTitles = {
   state: null,
   time: "Over time",
@@ -31,17 +31,17 @@ export const partTitles = {
 } as const;
 export type Parts = Readonly<Record<keyof typeof partTitles, Html>>;
 
-/** A run with the journal that is kept of it; its summary once it has one. */
+/** A run that the live page shows, with its journal and, once it is judged, its summary. */
 export interface Watched {
   readonly experiment: string;
   readonly run: string;
   readonly journal: JournalReader;
-  /** Nothing was heard of its command for long. */
+  /** True if the run's command has not written to the journal for a long time. */
   readonly isSilent: boolean;
   readonly summary: Summary | undefined;
-  /** Address of its report. */
+  /** The URL of the run's report. */
   readonly report: string;
-  /** The pictures drawn of it so far, and its rates. */
+  /** The cached renderings and the rate history, which persist between updates. */
   readonly memory: ReturnType<typeof newMemory>;
 }
 
@@ -126,7 +126,7 @@ function charts(
   if (points.length < 2) return html`<p class="note">Waiting for the first measurements.</p>`;
   const { warmupMs, measureMs } = spec.phases;
   const course = { spec, measureFromMs: (status.startAtMs ?? 0) + warmupMs };
-  // Which writes a fault disturbed is known once all of them are there.
+  // The failover time is unknown until all writes have been collected.
   const happened = { faults: status.faults.map((fault) => ({ ...fault, failover_ms: null })) };
   const ofBlocks =
     heights.length === 0
@@ -135,10 +135,10 @@ function charts(
   return html`${[...ofBlocks, ...timeCharts(points, course, happened, measureMs)].map(figure)}`;
 }
 
-/** The page is redrawn all the time, so it lists only a few pods of a large network. */
+/** The maximum number of pods to list for a large network. It is small, because the page is redrawn continuously. */
 const mostOutliers = 20;
 
-/** Members as the report draws them; before the load begins, the pods there are. */
+/** Renders the members as the report does. Before the load starts, it lists only the existing pods. */
 function members({ pods, spec, status }: Progress): Html {
   if (pods.length === 0) return html`<p class="note">No pods yet.</p>`;
   const faults = status?.faults ?? [];

@@ -16,10 +16,10 @@ import { RunList } from "./run-list.ts";
 import { allRuns, type RunName, requireRun, resultFile, writtenExperiment } from "./run-names.ts";
 import { runSections, runsHeader } from "./runs-page.ts";
 
-/** Between two looks at a run under way. */
+/** The polling interval for a run in progress. */
 const lookMs = 1_000;
 
-/** All pages, without those who may not read them. Every route only reads. */
+/** Creates the routes of the web UI, all of which are read-only. The caller is responsible for access control. */
 export function pagesOf(results: string, links: Links, warn: (text: string) => void, stop: AbortSignal): Hono {
   const app = new Hono();
   const list = new RunList(results, warn);
@@ -78,7 +78,8 @@ export function pagesOf(results: string, links: Links, warn: (text: string) => v
       watching += 1;
       try {
         while (!stream.aborted && !stop.aborted) {
-          if (asked === undefined) name = (await runUnderWay(results)) ?? name; // the last one stays until there is another
+          // The last run stays on the page until another run starts.
+          if (asked === undefined) name = (await runUnderWay(results)) ?? name;
           for (const [id, { text }] of Object.entries<Html>(await feed.parts(name, lookMs * 0.9))) {
             if (sent.get(id) === text) continue;
             sent.set(id, text);

@@ -1,17 +1,22 @@
 import { type Html, nothing } from "../../analysis/report/html/markup.ts";
 
-/** Drawing is to take no more than this share of the time: the page must not disturb the run that it shows. */
+/** The maximum fraction of time to spend on rendering, so that the page does not disturb the run that it shows. */
 const share = 0.01;
-/** The first drawing takes many times as long as the next. */
+/**
+ * The maximum delay between renderings. It is needed because the first rendering is many times slower than later ones.
+ */
 const longestRestMs = 10_000;
 
-/** A part of the page that takes long to draw: drawn anew when what it shows has changed, but not at every look. */
+/**
+ * Caches a page part that is slow to render. The part is rendered again when its content changes, but at a throttled
+ * rate.
+ */
 export class Drawing {
   #html = nothing;
   #shown = "";
   #restsUntilMs = 0;
 
-  /** @param content All that the drawing depends on */
+  /** @param content All the data that the rendering depends on */
   show(content: unknown, draw: () => Html): Html {
     const beganMs = performance.now();
     const wanted = JSON.stringify(content);

@@ -16,10 +16,10 @@ import { type Summary, summarySchema } from "../../schema/results/summary.ts";
 import { journalOf } from "../journal/journal.ts";
 import { pulse } from "./follow-journal.ts";
 
-/** A run that is kept. */
+/** A run in the results folder. */
 export interface KeptRun {
   readonly run: string;
-  /** Undefined where it has no summary that can be read. */
+  /** Undefined if the run has no readable summary. */
   readonly found: RunFigures | undefined;
 }
 
@@ -41,11 +41,11 @@ export interface ListedExperiment {
   /** Newest first. */
   readonly runs: readonly KeptRun[];
   readonly studies: readonly KeptStudy[];
-  /** Runs that are under way, and those whose command died. */
+  /** The runs that are in progress or whose command was killed. */
   readonly uncollected: readonly { readonly run: string; readonly isAlive: boolean }[];
 }
 
-/** The fields that a list needs: reading all of them takes several times as long. */
+/** The summary fields that the run list needs. Parsing all fields takes several times as long. */
 const listed = summarySchema
   .pick({
     verdict: true,
@@ -60,13 +60,13 @@ const listed = summarySchema
   })
   .strip();
 
-/** Lists what a folder of results has. A file is read again only once it has changed. */
+/** Lists the contents of a results folder. A file is read again only after it has changed. */
 export class RunList {
   readonly #results: string;
   readonly #warn: (text: string) => void;
   readonly #read = new Map<string, { readonly stamp: string; readonly content: unknown }>();
 
-  /** @param warn Is told of files that cannot be read */
+  /** @param warn Called for each file that cannot be read */
   constructor(results: string, warn: (text: string) => void) {
     this.#results = results;
     this.#warn = warn;
@@ -117,7 +117,10 @@ export class RunList {
     return all.filter((one) => one !== undefined).reverse();
   }
 
-  /** Reads a file again only when it has changed; undefined where it is missing or cannot be read. */
+  /**
+   * Reads a file, using the cached content if the file is unchanged. Returns undefined if the file is missing or
+   * unreadable.
+   */
   async #unchanged<Content>(file: string, read: (file: string) => Promise<Content>): Promise<Content | undefined> {
     const found = await stat(file).catch(() => undefined);
     if (found === undefined) return undefined;

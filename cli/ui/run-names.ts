@@ -5,13 +5,13 @@ import { refusal } from "../../schema/errors.ts";
 import { exists, ifMissing } from "../../toolchain/files.ts";
 import type { WrittenExperiment } from "./experiment-page.ts";
 
-/** A run by its experiment and id. */
+/** Identifies a run by its experiment and ID. */
 export interface RunName {
   readonly experiment: string;
   readonly run: string;
 }
 
-/** Names of all runs that are kept, `experiment/run`, newest first. */
+/** Returns the names (`experiment/run`) of all stored runs, newest first. */
 export async function allRuns(results: string): Promise<string[]> {
   const all = (await experimentNames(results)).map(async (experiment) =>
     (await runFolders(results, experiment)).map((folder) => `${experiment}/${basename(folder)}`),
@@ -19,7 +19,11 @@ export async function allRuns(results: string): Promise<string[]> {
   return (await Promise.all(all)).flat().reverse();
 }
 
-/** @throws InputError when there is no such run, neither kept nor under way */
+/**
+ * Parses a run name and checks that the run exists.
+ *
+ * @throws InputError if the run is neither stored nor in progress
+ */
 export async function requireRun(results: string, name: string): Promise<RunName> {
   const [experiment = "", run = "", ...rest] = name.split("/");
   const known = [
@@ -30,7 +34,7 @@ export async function requireRun(results: string, name: string): Promise<RunName
   throw refusal(name, "there is no such run.", "See the Runs page for all runs.");
 }
 
-/** The experiment of a run, as it was written. */
+/** Reads the source text of a run's experiment. */
 export async function writtenExperiment(results: string, name: string): Promise<WrittenExperiment> {
   const { experiment, run } = await requireRun(results, name);
   const folder = join(results, experiment, run);
@@ -42,9 +46,9 @@ export async function writtenExperiment(results: string, name: string): Promise<
 const isFolderName = (part: string): boolean => !/^\.{0,2}$|[/\\\0]/.test(part);
 
 /**
- * The text of a page in the folder of results.
+ * Reads a file from the results folder.
  *
- * @throws InputError when there is none
+ * @throws InputError if the file does not exist
  */
 export async function resultFile(results: string, path: readonly string[]): Promise<string> {
   const text = path.every(isFolderName)

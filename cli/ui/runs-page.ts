@@ -7,10 +7,10 @@ import { verdicts } from "../../schema/results/summary.ts";
 import type { Links } from "./links.ts";
 import type { KeptRun, KeptStudy, ListedExperiment } from "./run-list.ts";
 
-/** Runs that a small line goes back. */
+/** The maximum number of runs in a sparkline. */
 const mostInLine = 60;
 
-/** Search, filter, and the button for the runs that are ticked. */
+/** Renders the page header with the search field, the verdict filter and the button that compares the selected runs. */
 export function runsHeader(experiments: readonly ListedExperiment[], links: Links): Html {
   const count = experiments.reduce((sum, { runs }) => sum + runs.length, 0);
   if (experiments.length === 0) {
@@ -44,7 +44,7 @@ const namesIn = (runs: readonly KeptRun[]): string[] => [
 const figureIn = ({ found }: KeptRun, wanted: string): KeyFigure | undefined =>
   found?.figures.find(({ name }) => name === wanted);
 
-/** The figures of the newest valid run, each with how it was in those before. */
+/** Renders the key figures of the newest valid run, each with a sparkline of its values in earlier runs. */
 function trends(runs: readonly KeptRun[]): Html {
   const valid = runs
     .filter(({ found }) => found !== undefined && found.verdict !== "invalid")

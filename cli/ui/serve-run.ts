@@ -6,13 +6,14 @@ import { sourceRoot } from "../../toolchain/source-root.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import type { Session } from "../terminal/session.ts";
 
-/** Enough for open pages to be told how the run has ended. */
+/** How long the server stays up after the run, so that open pages receive the final result. */
 const lastNewsMs = 3_000;
 
 /**
- * Serves the page of a run by `orrery ui` in a process of its own: whatever becomes of it, the run goes on.
+ * Serves a run's live page by starting `orrery ui` in a child process, so that a UI failure cannot affect the run.
  *
- * @returns a function that ends it; with a verdict, on a terminal, once the user says so
+ * @returns a function that stops the server. If there is a verdict and a terminal, that function first waits for
+ * Ctrl-C.
  */
 export function pageOfRun(
   results: string,
@@ -20,8 +21,9 @@ export function pageOfRun(
   { console, signals }: Session,
 ): (hasVerdict: boolean) => Promise<void> {
   const child = spawn(process.execPath, [join(sourceRoot, "cli/orrery.js"), "ui", name, "--results", results], {
-    detached: true, // or Ctrl-C would end it before the run has ended in order
-    stdio: ["ignore", "pipe", "pipe", "ipc"], // it ends with the connection, also when this process is killed
+    detached: true, // Otherwise Ctrl-C would stop the server before the run has shut down.
+    // The child exits when the IPC channel closes, even if this process is killed.
+    stdio: ["ignore", "pipe", "pipe", "ipc"],
   });
   const errors: string[] = [];
   child.stderr?.on("data", (text: Buffer) => errors.push(text.toString().trim()));
@@ -33,7 +35,8 @@ export function pageOfRun(
   let isOver = false;
   child.on("error", ({ message }) => errors.push(message));
   const gone = new Promise<void>((resolve) => {
-    child.once("exit", () => resolve()); // once the connection was ended from here, there is no `close`
+    // Node emits no `close` event after this process has disconnected the IPC channel.
+    child.once("exit", () => resolve());
     child.once("close", () => {
       resolve();
       if (!isOver) console.warn(`the web UI stopped, but the run continues: ${errors.at(-1)}`);

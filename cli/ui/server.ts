@@ -9,24 +9,24 @@ import { type Links, linksBelow } from "./links.ts";
 import { pagesOf } from "./pages.ts";
 
 export interface PageOptions {
-  /** Folder of results. */
+  /** The results folder. */
   readonly results: string;
-  /** @default any that is free */
+  /** @default any free port */
   readonly port?: number;
   readonly warn: (text: string) => void;
 }
 
 export interface RunningPage {
-  /** With the token that opens it. */
+  /** The server's origin. The paths in `links` add the access token. */
   readonly url: string;
   readonly links: Links;
   close(): Promise<void>;
 }
 
 /**
- * Serves the page on 127.0.0.1. It only reads, and only for those who have its address.
+ * Serves the read-only web UI on 127.0.0.1. Every request must have the access token in its URL.
  *
- * @throws EnvironmentError when the port is taken
+ * @throws EnvironmentError if the port is in use
  */
 export async function servePage({ results, port = 0, warn }: PageOptions): Promise<RunningPage> {
   const token = randomBytes(18).toString("base64url");
@@ -54,7 +54,10 @@ export async function servePage({ results, port = 0, warn }: PageOptions): Promi
   };
 }
 
-/** Refuses pages of other web sites, whatever names they give to this machine, and those who do not know the token. */
+/**
+ * Returns a 403 response for a request that has a foreign Host header (DNS rebinding), is cross-origin or lacks the
+ * token.
+ */
 function refusalOf(context: Context, token: string): Response | undefined {
   const host = context.req.header("host") ?? "";
   const origin = context.req.header("origin");

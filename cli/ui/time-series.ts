@@ -3,7 +3,7 @@ import type { HeightSample } from "../../analysis/report/charts/block-heights.ts
 import type { Progress, RunStatus } from "../../schema/run/spec.ts";
 
 const secondMs = 1_000;
-/** Points of a chart; longer runs get wider ones. */
+/** The maximum number of points in a chart. In longer runs, each point covers more time. */
 const mostPoints = 240;
 
 interface Second {
@@ -16,8 +16,8 @@ interface Second {
 const counts = ["offered", "completed", "failed"] as const;
 
 /**
- * Puts together what workers report about once a second, each at its own time. What came between two reports is spread
- * evenly over the time between them.
+ * Creates a per-second time series from worker reports, which arrive about once a second but are not synchronized. The
+ * counts between two reports are spread evenly over that interval.
  */
 export function secondsOf() {
   const last = new Map<number, Pick<Progress, (typeof counts)[number]> & { readonly atMs: number }>();
@@ -30,7 +30,7 @@ export function secondsOf() {
         const before = last.get(index) ?? { atMs: 0, offered: 0, completed: 0, failed: 0 };
         const atMs = lastSeenAtMs - startAtMs;
         if (progress.heights && atMs > (heights.at(-1)?.atMs ?? 0)) heights.push({ atMs, heights: progress.heights });
-        // After the load a worker is heard of when it delivers, which is no report.
+        // After the load, a result upload also updates `lastSeenAtMs`, but it is not a progress report.
         if (atMs <= before.atMs || (state !== "running" && progress.completed === before.completed)) continue;
         for (let second = Math.floor(before.atMs / secondMs); second * secondMs < atMs; second += 1) {
           const overlapMs = Math.min(atMs, (second + 1) * secondMs) - Math.max(before.atMs, second * secondMs);
@@ -39,18 +39,18 @@ export function secondsOf() {
           for (const count of counts) {
             one[count] += ((progress[count] - before[count]) * overlapMs) / (atMs - before.atMs);
           }
-          // Percentiles do not add up: the slowest worker's is shown.
+          // Percentiles cannot be combined, so the highest p99 of any worker is shown.
           if (progress.p99Ms !== null && overlapMs > secondMs / 4) one.p99Ms = Math.max(one.p99Ms ?? 0, progress.p99Ms);
         }
         last.set(index, { ...progress, atMs });
       }
     },
-    /** Returns the members' block heights, thinned out for a chart. */
+    /** Returns the members' block heights, downsampled for a chart. */
     heights: (warmupMs: number): HeightSample[] =>
       heights
         .filter((_, index) => index % Math.ceil(heights.length / mostPoints) === 0)
         .map((sample) => ({ ...sample, atMs: sample.atMs - warmupMs })),
-    /** Points for a chart, as far as all workers have reported. */
+    /** Returns the chart points up to the last second that all workers have reported. */
     points(warmupMs: number): TimePoint[] {
       const known = Math.floor(Math.min(Infinity, ...[...last.values()].map(({ atMs }) => atMs)) / secondMs);
       const whole = seconds.slice(0, known);

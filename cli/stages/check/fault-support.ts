@@ -16,7 +16,7 @@ import { OrreryHome } from "../../../toolchain/home.ts";
 import type { ChosenTarget } from "../prepare/target.ts";
 import { type KernelChecks, kernelChecks } from "./kernel-checks.ts";
 
-/** Returns the cluster's version, and its nodes that accept the experiment's pods. */
+/** Returns the cluster's Kubernetes version and the nodes that can run the experiment's pods. */
 async function openNodes(connection: TargetConnection, experiment: Experiment | undefined): Promise<NodeFacts> {
   const config = kubeConfigOf(connection);
   const { items } = await answered(config, () => coreApi(config).listNode());
@@ -25,7 +25,7 @@ async function openNodes(connection: TargetConnection, experiment: Experiment | 
   return { version: await serverVersion(config), nodes };
 }
 
-/** Checks the faults that a cluster may never support, before a cluster is created or an image is built. */
+/** Checks for faults that the target cannot support. It runs before a cluster is created or an image is built. */
 export async function earlyFaultChecks(
   { name, settings }: ChosenTarget,
   running: TargetConnection | undefined,
@@ -48,7 +48,10 @@ export async function earlyFaultChecks(
   return checks;
 }
 
-/** Tries link faults on the cluster's nodes. Returns undefined where Chaos Mesh changes the links instead of the agents. */
+/**
+ * Tests link fault support on the cluster's nodes. Returns undefined if the target uses Chaos Mesh instead of the fault
+ * agents.
+ */
 async function tryKernels(
   { name, module, settings }: ChosenTarget,
   connection: TargetConnection,
@@ -64,7 +67,9 @@ async function tryKernels(
   return await kernelChecks(kubeConfigOf(connection), nodes, { images, retry, successes });
 }
 
-/** Tries the link faults of an experiment, unless they have worked since the nodes booted. */
+/**
+ * Tests that the nodes support the experiment's link faults. Nodes that have passed since their last boot are skipped.
+ */
 export async function linkFaultChecks(
   chosen: ChosenTarget,
   connection: TargetConnection,
@@ -78,7 +83,10 @@ export async function linkFaultChecks(
   return needsDuplication ? [kernels.queue, kernels.duplication] : [kernels.queue];
 }
 
-/** Always tries link faults, for `orrery doctor`. A missing feature that the experiment does not need is a warning. */
+/**
+ * Tests link fault support for `orrery doctor`, ignoring cached results. A missing feature that the experiment does not
+ * need is only a warning.
+ */
 export async function possibleLinkFaultChecks(
   chosen: ChosenTarget,
   connection: TargetConnection,
@@ -93,7 +101,7 @@ export async function possibleLinkFaultChecks(
   return [queue, weigh(kernels.duplication, experiment !== undefined && faultsNeed(experiment, "packet-duplication"))];
 }
 
-/** Returns those of the fault kinds that a cluster does not support, each with the reason. */
+/** Returns the given fault kinds that the cluster does not support, each with the reason. */
 export async function unsupportedFaults(
   chosen: ChosenTarget,
   connection: TargetConnection,

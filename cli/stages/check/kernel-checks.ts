@@ -7,7 +7,7 @@ import type { ClusterTarget } from "../../../components/cluster-target.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import { type LinkTrial, tryLinkFaults } from "./link-trial.ts";
 
-/** Whether the nodes' kernels support link faults at all, and the duplication of packets. */
+/** Whether the nodes' kernels support link faults in general (`queue`) and packet duplication in particular. */
 export interface KernelChecks {
   readonly queue: Check;
   readonly duplication: Check;
@@ -15,19 +15,19 @@ export interface KernelChecks {
 
 interface KernelOptions {
   readonly images: ClusterTarget["images"];
-  /** Advice for a trial that could not run. */
+  /** The advice to show if a test could not run. */
   readonly retry: string;
-  /** A folder of successful trials, which are not repeated until the node reboots. */
+  /** A folder that caches successful tests, so that they are not repeated until the node reboots. */
   readonly successes?: string | undefined;
 }
 
 type NodeTrial = LinkTrial & { readonly node: V1Node };
 
 /**
- * Tries link faults on one node of each distinct kernel. A check fails only if every trial failed, because an experiment may
- * avoid some nodes. During a run, the agents try the kernel again.
+ * Tests link faults on one node per distinct kernel. A check fails only if the test failed on every node, because an
+ * experiment may avoid some nodes. During a run, the fault agents test the kernel again.
  *
- * @throws EnvironmentError when the cluster does not answer
+ * @throws EnvironmentError if the cluster does not respond
  */
 export async function kernelChecks(
   config: KubeConfig,
@@ -89,7 +89,7 @@ function kernelOf({ status }: V1Node): string {
   return JSON.stringify([kernelVersion, osImage, architecture, containerRuntimeVersion]);
 }
 
-/** Identifies a node from one boot to the next. */
+/** Returns a key for a node that changes when the node reboots. */
 const bootOf = (node: V1Node): string =>
   createHash("sha256")
     .update(`${nameOf(node)} ${node.status?.nodeInfo?.bootID} ${kernelOf(node)}`)

@@ -6,7 +6,7 @@ import type { ClusterTarget } from "../../../components/cluster-target.ts";
 import { linkTrialObjects, trialClient } from "../../../components/workload/link-trial.ts";
 import { answered, coreApi, messageIn } from "../../../targets/kube-client.ts";
 
-/** The result of a trial on one node. It is `unknown` if the trial could not run or gave no clear answer. */
+/** The result of the link fault test on one node. It is `unknown` if the test could not run or was inconclusive. */
 export type LinkTrial =
   | { readonly outcome: "supported" }
   | { readonly outcome: "no-queue" | "no-duplication" | "unknown"; readonly reason: string };
@@ -14,9 +14,10 @@ export type LinkTrial =
 const limitMs = 60_000;
 
 /**
- * Runs a fault agent on each of these nodes, and lets it change a link of its own pod. The objects are deleted afterwards.
+ * Runs a fault agent on each of the given nodes and has it inject a link fault into its own pod. The test objects are
+ * deleted afterward.
  *
- * @throws EnvironmentError when the cluster does not answer
+ * @throws EnvironmentError if the cluster does not respond
  */
 export async function tryLinkFaults(
   config: KubeConfig,
@@ -48,7 +49,7 @@ const unknown = (reason: string): LinkTrial => ({ outcome: "unknown", reason });
 
 async function runPod(core: CoreV1Api, namespace: string, body: V1Pod): Promise<LinkTrial> {
   for (const container of body.spec?.containers ?? []) {
-    // No registry has the images that were built on this machine.
+    // Locally built images are not in any registry.
     if (container.image?.startsWith("orrery.dev/")) container.imagePullPolicy = "Never";
   }
   const { metadata } = await core.createNamespacedPod({ namespace, body });
@@ -59,7 +60,7 @@ async function runPod(core: CoreV1Api, namespace: string, body: V1Pod): Promise<
   return unknown(`the trial did not finish within ${limitMs / 1000} s`);
 }
 
-/** Returns undefined while the trial is still running. */
+/** Returns the result of a test pod, or undefined while the test is still running. */
 function resultOf({ status }: V1Pod): LinkTrial | undefined {
   const containers = status?.containerStatuses ?? [];
   const client = containers.find(({ name }) => name === trialClient)?.state?.terminated;
@@ -76,7 +77,9 @@ function resultOf({ status }: V1Pod): LinkTrial | undefined {
 const setAnswer = z.object({ problems: z.record(z.string(), z.string()).optional() });
 const answersSchema = z.tuple([z.object({ problem: z.string().nullable() }), setAnswer, setAnswer]);
 
-/** Reads the answers to `hello`, to the cut and to the duplication; see nodes/fault-agent/README.md. */
+/**
+ * Interprets the agent's responses to the `hello`, link cut and duplication requests. See nodes/fault-agent/README.md.
+ */
 function judgeAnswers(text: string): LinkTrial {
   const unexpected = unknown(`the agent answered ${text.trim().replaceAll("\n", " ") || "nothing"}`);
   let answers: z.output<typeof answersSchema>;
@@ -86,7 +89,7 @@ function judgeAnswers(text: string): LinkTrial {
     return unexpected;
   }
   const [hello, cut, duplication] = answers;
-  // The agent appends advice about its own privileges, which the pod already has.
+  // Strip the agent's advice about privileges, because the pod already has them.
   if (hello.problem !== null) return { outcome: "no-queue", reason: hello.problem.replace(/\. Give the agent .*/, "") };
   if (cut.problems === undefined || duplication.problems === undefined) return unexpected;
   if (Object.keys(cut.problems).length > 0) return unexpected;

@@ -28,7 +28,10 @@ import type { Console } from "../../terminal/console.ts";
 import { type ChosenTarget, defaultTarget } from "../prepare/target.ts";
 import { earlyFaultChecks, linkFaultChecks } from "./fault-support.ts";
 
-/** Checks that an experiment, a run included, fits into a cluster: compares its requests with what is left. */
+/**
+ * Runs the preflight checks for an experiment. These include comparing the resource requests of its network and drivers
+ * with the cluster's free capacity.
+ */
 export async function preflightChecks(
   chosen: ChosenTarget,
   connection: TargetConnection,
@@ -41,7 +44,8 @@ export async function preflightChecks(
   const free = await freeCapacityOf(config, [namespace, agentNamespaceOf(namespace)], tolerationsOf(experiment));
   const { items: nodes } = await answered(config, () => coreApi(config).listNode());
   const needs = needsOf(graph);
-  const allImages = [...new Set([...needs.images, ...names.map(images)])]; // only `names` has the images of upgrades
+  // Images for upgrades appear only in `names`.
+  const allImages = [...new Set([...needs.images, ...names.map(images)])];
   const checks = [
     ...capacityChecks(needs, free, whereOptions(chosen), chosen.settings.options.autoscaling === "true"),
     await nameCheck(config, graph, experiment.name),
@@ -60,16 +64,16 @@ export async function preflightChecks(
   return checks.map((check) => (check.name === "images" ? { ...check, found: missing.what, fix: missing.fix } : check));
 }
 
-/** Options that lead another command to the same cluster, each after a space. */
+/** Returns the command-line options that select the same cluster in another command, each with a leading space. */
 function whereOptions({ name, settings: { context } }: ChosenTarget): string {
   if (name === "context") return ` --context ${context}`;
   return name === defaultTarget().name ? "" : ` --target ${name}`;
 }
 
 /**
- * Checks that links between pods can be changed in a cluster.
+ * Checks that a cluster allows link faults between pods.
  *
- * @param images Names the agents' image; policies may ask for it.
+ * @param images Resolves the fault agent's image, which admission policies may inspect
  */
 async function linkCheck(
   { networkFaults }: Pick<TargetTraits, "networkFaults">,
@@ -83,7 +87,10 @@ async function linkCheck(
     : await agentCheck(config, agentObjects(namespace, images));
 }
 
-/** Checks whether a cluster could take faults on links, and power failures, for those who have none such at hand. */
+/**
+ * Checks whether a cluster supports link faults and power failures, for `orrery doctor`. Failures become warnings,
+ * because the user may not need these faults.
+ */
 export async function possibleFaultChecks(
   { name, settings }: ChosenTarget,
   connection: TargetConnection,
@@ -97,7 +104,7 @@ export async function possibleFaultChecks(
   return checks.map((check) => (check.status === "fail" ? { ...check, status: "warn" } : check));
 }
 
-/** The experiment with as many members as it ever has in a run. */
+/** Returns the experiment resized to the largest member count that it reaches during a run. */
 function atItsLargest(experiment: Experiment): Experiment {
   const { network, actions } = experiment;
   const { members, resizable } = systemOf(network);
@@ -105,7 +112,7 @@ function atItsLargest(experiment: Experiment): Experiment {
   return { ...experiment, network: resizable?.to(network, most) ?? network } as Experiment;
 }
 
-/** Checks that the Secrets a network reads are there and hold what they should. */
+/** Checks that the Secrets which a network reads exist and have the expected contents. */
 export async function secretChecks(config: KubeConfig, experiment: Experiment): Promise<Check[]> {
   const all = versionsOf(experiment).flatMap((network) => systemOf(network).secrets?.(network) ?? []);
   const needed = [...new Map(all.map((one) => [`${one.setting} ${one.path}`, one])).values()];
@@ -127,9 +134,9 @@ export async function secretChecks(config: KubeConfig, experiment: Experiment): 
 }
 
 /**
- * Refuses a deployment that would not fit, before anything is changed.
+ * Runs the preflight checks before anything is changed.
  *
- * @throws EnvironmentError with everything that stands in the way
+ * @throws EnvironmentError that lists the failed checks
  */
 export async function requirePreflight(
   chosen: ChosenTarget,
@@ -151,7 +158,7 @@ export async function requirePreflight(
 }
 
 /**
- * Refuses faults that the target does not support, before its cluster is created or an image is built.
+ * Rejects faults that the target does not support, before its cluster is created or an image is built.
  *
  * @throws EnvironmentError
  */

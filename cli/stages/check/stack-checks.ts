@@ -9,7 +9,8 @@ import { kubeConfigOf, namespaceUid } from "../../../targets/kube-client.ts";
 import type { ExperimentStack } from "../../pulumi/stack.ts";
 
 /**
- * Pulumi's Kubernetes plugin may adopt objects whose names are taken, and then deletes them with the stack.
+ * Checks that the experiment's namespace is unused or belongs to this stack. Otherwise Pulumi's Kubernetes plugin could
+ * adopt existing objects and later delete them with the stack.
  *
  * @throws InputError if this stack does not own the namespace, or another experiment uses the stack name
  */
@@ -21,7 +22,8 @@ export async function requireFreeNamespace(
   const namespace = namespaceOf(name);
   const { namespace: held = namespace } = await stack.outputs();
   if (held !== namespace) {
-    // `kv` in a context `kind`, and `kv-context` on kind, both have the stack `kv-context-kind`.
+    // For example, experiment `kv` in the context `kind` and experiment `kv-context` on the kind target both map to the
+    // stack `kv-context-kind`.
     const rule = `its stack would be ${stack.name}, which belongs to another experiment in namespace ${held}.`;
     throw refusal("name", rule, "Give the experiment another `name:`.");
   }

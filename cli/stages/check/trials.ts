@@ -15,8 +15,8 @@ import { readyPodsOf } from "../../cluster/pods.ts";
 const shownCharacters = 200;
 
 /**
- * Sends each request that an experiment describes to every ready member of its deployed network once, and shows the answers.
- * None where it is not deployed, or describes none.
+ * Sends each request that an experiment defines to every ready member once, and reports the responses as checks.
+ * Returns no checks if the network is not deployed or the experiment defines no requests.
  */
 export async function tryRequests(config: KubeConfig, { name, network }: Experiment): Promise<Check[]> {
   const packaged = packageOf(network.system)?.connector;
@@ -24,7 +24,7 @@ export async function tryRequests(config: KubeConfig, { name, network }: Experim
     packaged === undefined ? await loadConnector(network.system) : await importModule(fileURLToPath(packaged));
   if (trials === undefined) return [];
   const namespace = namespaceOf(name);
-  // Pods of other groups, such as bootnodes, are asked nothing.
+  // Pods in other groups, such as bootnodes, receive no requests.
   const members = (await readyPodsOf(config, namespace, network.system)).flatMap(({ metadata }) =>
     (metadata?.labels?.["orrery.dev/group"] ?? "member") === "member" ? [metadata?.name ?? ""] : [],
   );
@@ -37,7 +37,7 @@ export async function tryRequests(config: KubeConfig, { name, network }: Experim
   return checks;
 }
 
-/** Sends a request to one member after the other; members with the same answer are told together. */
+/** Sends a request to each member in turn. Members with identical responses are reported in one check. */
 export async function tryRequest(
   members: readonly string[],
   trial: Trial,

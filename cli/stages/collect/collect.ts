@@ -21,7 +21,7 @@ export async function collect(
   const namespace = namespaceOf(loaded.experiment.name);
   const folder = join(request.results, loaded.experiment.name, run);
   const retry = retryOptions(request);
-  // A run can be collected long after its end.
+  // Use the workers' finish times rather than the current time, because a run can be collected long after it ended.
   const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
   const window = { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs };
   const environment = await askAgain(

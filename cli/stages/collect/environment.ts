@@ -8,13 +8,15 @@ import { failureBetween } from "../../cluster/node-health.ts";
 import { podsOn } from "../load/node-watch.ts";
 import type { PreparedTarget } from "../prepare/target.ts";
 
-/** The time of a run, and the failures of nodes that were seen in it. */
+/** The time window of a run and the node failures observed during it. */
 interface Watched extends NodeObservations {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** Describes the place of a run: cluster, nodes, images with the digests that really run, versions of all programs. */
+/**
+ * Describes the environment of a run: the cluster, its nodes, the digests of the running images and the tool versions.
+ */
 export async function describeEnvironment(
   config: KubeConfig,
   namespace: string,

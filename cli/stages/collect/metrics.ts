@@ -16,20 +16,26 @@ import { systemOf } from "../../../schema/systems/index.ts";
 import type { Stretch } from "../../../schema/workload/schedule.ts";
 import { type Grid, inputOf, type Query, queryRange, sampleTimes } from "./prometheus.ts";
 
-/** A run as Prometheus and Jaeger know it. */
+/** Identifies a run for Prometheus and Jaeger queries. */
 export interface ObservedRun {
   readonly run: string;
-  /** From its start until its last driver was done, in ms since 1970 on the cluster's clock. */
+  /**
+   * The period from the start of the run until its last driver finished, in Unix milliseconds on the cluster's clock.
+   */
   readonly window: Stretch;
 }
 
-/** Objectives are evaluated every second, so that window edges are exact; in longer runs twice for each scrape. */
+/**
+ * In runs up to this length, objectives are evaluated every second so that window edges are exact. Longer runs are
+ * evaluated twice per scrape interval.
+ */
 const fineStepLimitMs = 3_600_000;
 
 /**
- * Reads the content of `metrics.json` from Prometheus. A query that fails causes a warning and does not affect the others.
+ * Reads the content of `metrics.json` from Prometheus. A query that fails causes a warning and does not affect the
+ * others.
  *
- * @param pollMs The pause between two checks for the last scrapes
+ * @param pollMs The polling interval while waiting for the final scrapes
  * @throws if every query fails
  */
 export async function collectMetrics(
@@ -64,10 +70,10 @@ export async function collectMetrics(
 }
 
 /**
- * Waits until every target has been scraped after an instant, or should have been: only those scrapes show what happened
- * in the last moments before it.
+ * Waits until every target has been scraped after `atMs`, or until those scrapes are overdue. Only they capture the
+ * last moments before `atMs`.
  *
- * @returns the time up to which expressions have to be evaluated to include them
+ * @returns the time up to which expressions must be evaluated to include those scrapes
  */
 async function awaitScrapesAfter(query: Query, atMs: number, pollMs: number): Promise<number> {
   const latestMs = atMs + evaluationMs + scrapeTimeoutMs + 1_000;
@@ -80,7 +86,10 @@ async function awaitScrapesAfter(query: Query, atMs: number, pollMs: number): Pr
   return atMs + evaluationMs;
 }
 
-/** Returns a series for charts and SQL. Each point is moved back from its evaluation time to the latest scrape behind it. */
+/**
+ * Fetches series for charts and SQL. Each point is timestamped with the latest scrape that it is based on, not with its
+ * evaluation time.
+ */
 async function seriesOf(
   query: Query,
   { name, query: text, keepsInfinite }: { name: string; query: string; keepsInfinite?: boolean },
@@ -99,7 +108,7 @@ async function seriesOf(
     const placed: MetricsFile["series"][number]["points"] = [];
     for (const [atMs, value] of points) {
       const scrapeMs = scrapedAt.get(atMs) ?? atMs;
-      // Without a new scrape, the value is an old one that the look-back of Prometheus repeats.
+      // Without a new scrape, Prometheus only repeats the previous value from its lookback window.
       const isNew = scrapeMs > (placed.at(-1)?.[0] ?? grid.fromMs - 1);
       if (isNew && value !== "NaN" && (keepsInfinite || typeof value === "number")) placed.push([scrapeMs, value]);
     }
@@ -107,7 +116,10 @@ async function seriesOf(
   });
 }
 
-/** A failure is recorded instead of thrown, so that the verdict can name it. */
+/**
+ * Evaluates an objective's PromQL expression. A failure is recorded instead of thrown, so that the verdict can report
+ * it.
+ */
 async function evaluate(query: Query, expression: string, system: string, grid: Grid): Promise<Evaluation> {
   const { stepMs } = grid;
   try {

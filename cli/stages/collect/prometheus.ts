@@ -3,7 +3,7 @@ import type { Selector } from "../../../schema/observe/promql.ts";
 import { type Evaluation, memberJobs } from "../../../schema/results/telemetry-files.ts";
 import type { Stretch } from "../../../schema/workload/schedule.ts";
 
-/** Sends a GET request to Prometheus and returns the parsed answer. */
+/** Sends a GET request to Prometheus and returns the parsed response. */
 export type Query = (path: string) => Promise<unknown>;
 
 /** The evaluation times of a range query. */
@@ -14,10 +14,10 @@ export interface Grid extends Stretch {
 type Series = Evaluation["series"][number];
 type Input = Evaluation["inputs"][number];
 
-/** Prometheus refuses range queries with more than 11,000 points for a series. */
+/** Prometheus rejects range queries with more than 11,000 points per series. */
 const pointsPerQuery = 10_000;
 
-/** Prometheus's answer to a range query; its documentation, "Range vectors". */
+/** The response to a range query. See "Range vectors" in the Prometheus HTTP API documentation. */
 const rangeAnswer = z.object({
   data: z.object({
     result: z.array(
@@ -30,7 +30,7 @@ const rangeAnswer = z.object({
   }),
 });
 
-/** Evaluates an expression over a grid of any length. */
+/** Evaluates an expression over a time range of any length, splitting it into several queries if necessary. */
 export async function queryRange(query: Query, expression: string, { fromMs, toMs, stepMs }: Grid): Promise<Series[]> {
   const found = new Map<string, Series>();
   for (let startMs = fromMs; startMs <= toMs; startMs += pointsPerQuery * stepMs) {
@@ -61,13 +61,15 @@ const timesByPod = (series: readonly Series[]): Map<string, number[]> =>
 
 /** Returns the series with the scrape times of a selector, by job and pod. */
 export async function sampleTimes(query: Query, { text, name }: Selector, grid: Grid): Promise<Series[]> {
-  // Without a name a selector can match several metrics, whose labels would collide in timestamp().
+  // A selector without a metric name can match several metrics, whose labels would collide in timestamp().
   if (name === undefined) return [];
   // NaN is not equal to itself, so it does not count as a sample; max() and min() would skip it silently.
   return await queryRange(query, `max by (job, pod) (timestamp(${text}) and ${text} == ${text})`, grid);
 }
 
-/** Finds out when the samples behind a selector were scraped, and which members could have had some. */
+/**
+ * Returns the scrape times of the samples that a selector matches, and the members that could have provided samples.
+ */
 export async function inputOf(query: Query, selector: Selector, system: string, grid: Grid): Promise<Input> {
   const jobs = memberJobs(system);
   const up = `up{${[`job=~"${jobs}"`, ...selector.targetMatchers].join(",")}}`;

@@ -14,10 +14,13 @@ import {
 import { askProxied } from "../../cluster/cluster-client.ts";
 import { collectMetrics, type ObservedRun } from "./metrics.ts";
 
-/** Asks a part something and answers with what it says. */
+/** Sends a GET request to Prometheus or Jaeger and returns the parsed response. */
 export type Ask = (part: "prometheus" | "jaeger", path: string) => Promise<unknown>;
 
-/** Asks the parts of a namespace through the API server; an answer that is not 200 throws a RunFailure. */
+/**
+ * Returns a client that reaches Prometheus and Jaeger in a namespace through the API server. It throws a RunFailure for
+ * any status other than 200.
+ */
 export function askThrough(config: KubeConfig, namespace: string): Ask {
   return async (part, path) => {
     const place = { namespace, kind: "services", name: part, port: ports[part] } as const;
@@ -30,10 +33,11 @@ export function askThrough(config: KubeConfig, namespace: string): Ask {
 }
 
 /**
- * Saves the series and traces of Prometheus and Jaeger as files of a run's folder. What cannot be had is left out and said;
- * a run whose objectives need it is invalid then.
+ * Fetches a run's metrics and traces, and returns them as file contents by file name. A file that cannot be fetched is
+ * omitted with a warning, which makes the run invalid if its objectives need that file.
  *
- * @param pauseMs Between two questions for traces, which take about three seconds from driver to store
+ * @param pauseMs The delay between trace queries. Traces take about three seconds to get from a driver to Jaeger's
+ * store.
  */
 export async function observedFiles(
   ask: Ask,
@@ -59,7 +63,7 @@ export async function observedFiles(
   return files;
 }
 
-/** The part of Jaeger's answer that is read; cmd/query/app, `structuredResponse`. */
+/** The fields that Orrery reads from Jaeger's response. See `structuredResponse` in Jaeger's cmd/query/app. */
 const jaegerAnswer = z.object({
   data: z.array(
     z.object({
@@ -81,7 +85,7 @@ const jaegerAnswer = z.object({
 });
 type JaegerTrace = z.output<typeof jaegerAnswer>["data"][number];
 
-/** Asked until two answers in a row are of one size. */
+/** Fetches a run's traces, polling until two consecutive responses have the same number of spans. */
 async function tracesOf(ask: Ask, { run, window }: ObservedRun, pauseMs: number): Promise<TracesFile> {
   const query = new URLSearchParams({
     service: "orrery-driver",
@@ -104,7 +108,9 @@ async function tracesOf(ask: Ask, { run, window }: ObservedRun, pauseMs: number)
 const spanCount = (traces: readonly JaegerTrace[]): number =>
   traces.reduce((count, { spans }) => count + spans.length, 0);
 
-/** The spans of a trace by start; a parent that is not among them is none. */
+/**
+ * Returns the spans of a trace, sorted by start time. A span whose parent is missing from the trace gets a null parent.
+ */
 function spansOf({ spans, processes }: JaegerTrace): Span[] {
   const ids = new Set(spans.map(({ spanID }) => spanID));
   return spans

@@ -24,11 +24,11 @@ export interface Deployment extends Session {
 }
 
 /**
- * Deploys a stack and reports the progress of its pods. Pulumi would wait ten minutes for an image that does not exist or a
- * program that crashes; it is stopped as soon as the failure is certain, and the next update resumes.
+ * Deploys a stack and reports the progress of its pods. Pulumi would wait ten minutes for a missing image or a crashing
+ * program, so it is stopped as soon as the failure is certain. The next update resumes from there.
  *
- * @param started Pods are no longer waited for
- * @throws RunFailure that names the image, or has the last lines of the program
+ * @param started Aborted when the load starts, which ends the monitoring of pod startup
+ * @throws RunFailure that names the image or includes the program's last log lines
  */
 export async function deploy(
   deployment: Deployment,
@@ -36,7 +36,7 @@ export async function deploy(
 ): Promise<void> {
   const { stack, connection, loaded, signals } = deployment;
   const beganAtMs = Date.now();
-  const images = new Set<string>(); // of what is being deployed, so far
+  const images = new Set<string>(); // Filled with the images being deployed as the update progresses.
   const ended = new AbortController();
   const refusal = new AbortController();
   const watching = findFailure(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
@@ -50,7 +50,8 @@ export async function deploy(
     const reason = refusal.signal.aborted ? refusal.signal.reason : error;
     if (signals.command.aborted || !("setup" in loaded.experiment.network)) throw reason;
     const { core, namespace, access } = clusterOf(deployment);
-    const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] })); // `reason` reports the cause
+    // Ignore this error, because `reason` already reports the cause.
+    const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] }));
     const failure = await failedSetupText(access, items, beganAtMs);
     throw failure === undefined ? reason : new RunFailure(failure);
   } finally {
@@ -71,7 +72,7 @@ function clusterOf({ connection, loaded }: Deployment) {
   return { core, apps, namespace, access };
 }
 
-/** Reports pod progress until stopped. Returns the reason if a pod can never start. */
+/** Reports pod progress until `stop` is aborted. Returns the reason if a pod can never start. */
 async function findFailure(
   deployment: Deployment,
   images: ReadonlySet<string>,
@@ -91,7 +92,8 @@ async function findFailure(
     const beganMs = performance.now();
     const failure = await failureNow().catch(() => undefined); // Pulumi reports an unreachable cluster
     if (failure !== undefined) return failure;
-    const pauseMs = Math.max(pollMs, Math.min(10_000, 5 * (performance.now() - beganMs))); // listing a large network is expensive
+    // Back off after slow responses, because listing a large network is expensive.
+    const pauseMs = Math.max(pollMs, Math.min(10_000, 5 * (performance.now() - beganMs)));
     await delay(pauseMs, undefined, { signal: stop }).catch(() => undefined); // an abort ends the loop
   }
   return undefined;

@@ -6,31 +6,40 @@ import type { Console } from "../../terminal/console.ts";
 import { explain, type ProgramAccess, type ProgramFailure, programFailures, type Seen } from "./failing-program.ts";
 import { imageRemedy } from "./refused-image.ts";
 
-/** A pod, or a workload that gets no pods, that something keeps from starting. */
+/** A pod that is blocked from starting, or a workload whose pods cannot be created. */
 interface Delay {
   readonly object: string;
-  /** One word of Kubernetes, the same while the reason is: `Unschedulable`, `ImagePullBackOff`. */
+  /**
+   * The Kubernetes reason code, such as `Unschedulable` or `ImagePullBackOff`. It is stable while the cause persists.
+   */
   readonly reason: string;
   readonly message: string;
-  /** Its program fails. */
+  /** Set if the cause is a failure of the pod's program. */
   readonly program?: { readonly pod: V1Pod; readonly failure: ProgramFailure };
 }
 
-/** Pods pass through these states by themselves. */
+/** Waiting reasons that are part of a normal pod startup. */
 const usualStates = ["ContainerCreating", "PodInitializing"];
-/** A pod that has no node or volume for a moment is normal: its claim is bound after it is made. */
+/**
+ * How long a blocker must last before it is reported. A new pod normally lacks a node or volume briefly, until its
+ * claim is bound.
+ */
 const patienceMs = 5_000;
-/** Controllers try again at once; a warning that is not repeated for this long has passed. */
+/** Controllers retry immediately, so a warning counts as transient unless it keeps recurring for this long. */
 const lastingMs = 2_000;
 
-/** A large network changes at every look, which would flood a log. */
+/**
+ * The minimum interval between progress lines for a large network, whose status changes at every poll and would flood a
+ * log.
+ */
 const logEveryMs = 15_000;
 
 type Api = Pick<CoreV1Api, "listNamespacedPod" | "listNamespacedEvent">;
 type Speaker = Pick<Console, "info" | "live" | "terminal" | "warn">;
 
 /**
- * Looks at a deployment, and says what is new: how many pods are ready, and once of each what keeps it from starting.
+ * Returns a function that polls a deployment once and reports what has changed: the number of ready pods and, once per
+ * cause, why a pod cannot start.
  */
 export function deploymentWatch(
   api: Api,
@@ -67,7 +76,7 @@ export function deploymentWatch(
   };
 }
 
-/** Picks the delays that have lasted and were not told before. */
+/** Returns a stateful filter that selects the blockers that have persisted and have not been reported yet. */
 function delayMemory(): (delays: readonly Delay[], nowMs: number) => Delay[] {
   const known = new Map<string, { readonly sinceMs: number; told: boolean }>();
   return (delays, nowMs) => {
@@ -85,7 +94,7 @@ function delayMemory(): (delays: readonly Delay[], nowMs: number) => Delay[] {
   };
 }
 
-/** Reasons why pods do not start, from their status and from warnings about them and about workloads without pods. */
+/** Finds the reasons why pods do not start, from pod statuses and from warning events about pods and workloads. */
 function delaysOf(pods: readonly V1Pod[], warnings: readonly CoreV1Event[], beganAtMs: number, nowMs: number): Delay[] {
   const waiting = pods.filter((pod) => !isUp(pod));
   const failures = warnings.filter(({ reason }) => reason?.startsWith("Failed") || reason === "ProvisioningFailed");
@@ -117,13 +126,15 @@ function reasonOf({ status }: V1Pod): { readonly reason?: string; readonly messa
   );
   const { reason: current, message } = waiting?.state?.waiting ?? {};
   if (current === undefined) return undefined;
-  const reason = current === "ErrImagePull" ? "ImagePullBackOff" : current; // the two alternate, and are told once
-  // Commands written for earlier versions name no such image, and clusters with a registry of their own cannot pull it.
+  // Kubernetes alternates between these two reasons, so they are merged and reported once.
+  const reason = current === "ErrImagePull" ? "ImagePullBackOff" : current;
+  // Command lines written for earlier versions do not pass the shell image, and clusters with a private registry cannot
+  // pull the default.
   const isShell = waiting?.name === podShell.container && reason === "ImagePullBackOff";
   return { reason, message: isShell ? `${message}. ${imageRemedy(podShell.container)}` : (message ?? "") };
 }
 
-/** Pods that have done their work count as ready. */
+/** Returns true if a pod is ready or has completed successfully. */
 const isUp = (pod: V1Pod): boolean => pod.status?.phase === "Succeeded" || isReady(pod);
 
 const seenAtMs = ({ series, lastTimestamp, eventTime, metadata }: CoreV1Event): number =>

@@ -5,7 +5,9 @@ import { explain, type ProgramAccess, programFailures } from "./failing-program.
 
 const shownLines = 40;
 
-/** Returns an error text with the output of a setup command that failed after `sinceMs`, or undefined if there is none. */
+/**
+ * Returns an error message with the output of a setup command that failed after `sinceMs`, or undefined if none failed.
+ */
 export async function failedSetupText(
   access: ProgramAccess,
   pods: readonly V1Pod[],

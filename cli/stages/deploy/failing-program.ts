@@ -3,15 +3,24 @@ import type { PodCommand } from "../../../schema/run/spec.ts";
 import { killedExitCode, lastingStatuses } from "../../../workloads/conductor/pod.ts";
 import { listeningProblem, listSockets } from "./listening.ts";
 
-/** Programs that wait for each other may end a few times before all of them run; Kubernetes waits longer each time. */
+/**
+ * The restart count at which a crash loop is considered permanent. Programs that depend on each other may crash a few
+ * times before all of them are running, and Kubernetes backs off longer each time.
+ */
 const mostCrashes = 5;
 const tailLines = 15;
-/** A program that has run for so long and is not ready may never be: its port, its address or its path is another one. */
+/**
+ * A program that is still not ready after this long is reported, because its port, address or readiness path may be
+ * wrong.
+ */
 const slowStartMs = 60_000;
-/** One that is not ready by then is not going to be. Some read their data first; Pulumi gives them ten minutes altogether. */
+/**
+ * A program that is still not ready after this long has failed. Some programs load their data first, and Pulumi's
+ * overall timeout is ten minutes.
+ */
 const unreadyMs = 480_000;
 
-/** Reasons that a program gives in its log, and the settings of `network` that remove them. */
+/** Error patterns in a program's log, each with the suggested fix. */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
     /read-only file ?system|EROFS/i,
@@ -32,43 +41,43 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Why the program of a container does not serve. */
+/** Describes why a container's program is not serving. */
 export interface ProgramFailure {
   readonly container: V1ContainerStatus;
-  /** In a word of Kubernetes. */
+  /** The Kubernetes reason code, such as `OOMKilled`. */
   readonly reason: string;
-  /** Said of the program. */
+  /** What happened, phrased to follow "its program", e.g. "exited with exit code 1". */
   readonly found: string;
-  /** What to do, where its log does not have to be asked. */
+  /** The suggested fix, if it is known without reading the log. */
   readonly remedy?: string;
   /** The first word of the command, if the image has no such program. */
   readonly missing?: string | undefined;
   readonly state: "not started" | "ended" | "unready";
-  /** No waiting will help. */
+  /** True if the failure is permanent, so that waiting longer will not help. */
   readonly isFinal: boolean;
 }
 
-/** State of the cluster at one look during a deployment. */
+/** The state of the cluster at one poll during a deployment. */
 export interface Seen {
   readonly pods: readonly V1Pod[];
-  /** Events since the deployment began. */
+  /** The warning events since the deployment started. */
   readonly warnings: readonly CoreV1Event[];
   readonly beganAtMs: number;
 }
 
-/** What Kubernetes tells of programs beyond their pods' status. */
+/** Reads container logs and runs commands in pods, to diagnose failures. */
 export interface ProgramAccess {
   readonly log: CoreV1Api["readNamespacedPodLog"];
-  /** Runs a command in a pod, and returns what it writes. */
+  /** Runs a command in a pod and returns its output. */
   readonly run: (pod: string, command: PodCommand) => Promise<string>;
 }
 
 /**
- * Finds a program that no waiting will help: it ends again and again, or runs and does not get ready. Failures before the
- * deployment began do not count: it may have mended them, though its pods are not there yet.
+ * Finds a program that has failed permanently: it crashes repeatedly, or runs but never becomes ready. Failures from
+ * before the deployment are ignored, because the deployment may fix them once its pods are created.
  *
- * @param wanted Images of what is being deployed
- * @returns an error text with the last lines of its log; undefined when there is none
+ * @param wanted The images being deployed
+ * @returns an error message with the program's last log lines, or undefined if no program has failed
  */
 export async function failingProgramText(
   access: ProgramAccess,
@@ -84,12 +93,12 @@ export async function failingProgramText(
   return undefined;
 }
 
-/** Tells what a program has done, with its last lines and what to do. */
+/** Describes a program's failure, with its last log lines and a suggested fix. */
 export async function explain(access: ProgramAccess, pod: V1Pod, failure: ProgramFailure): Promise<string> {
   const { found, state, container, remedy } = failure;
   const { metadata: { name = "", namespace = "" } = {} } = pod;
   const previous = state === "ended" && container.state?.waiting !== undefined;
-  // A container that is gone has no log any more; what is known besides is told all the same.
+  // The log of a removed container is unavailable. The rest of the description is still returned.
   const log =
     state === "not started"
       ? undefined
@@ -117,14 +126,14 @@ async function unreadyRemedy(access: ProgramAccess, pod: string, container: V1Co
   const { tcpSocket, httpGet } = container?.readinessProbe ?? {};
   const written = tcpSocket?.port ?? httpGet?.port;
   const port = container?.ports?.find(({ name }) => name === written)?.containerPort ?? Number(written);
-  // Not everybody may run commands in pods.
+  // The user may not have permission to run commands in pods.
   const sockets = await access.run(pod, listSockets).catch(() => undefined);
   return sockets === undefined || Number.isNaN(port)
     ? "Fix `ready`, the experiment's ports, or the program's listen address."
     : listeningProblem(sockets, port);
 }
 
-/** What has gone wrong with the programs of a pod since an instant. */
+/** Returns the failures of a pod's programs since `sinceMs`. */
 export const programFailures = (
   pod: V1Pod,
   warnings: readonly CoreV1Event[],
@@ -135,17 +144,17 @@ export const programFailures = (
     (status) => endOf(status, sinceMs) ?? unreadinessOf(status, pod, warnings, sinceMs, nowMs) ?? [],
   );
 
-/** An init container that is not a sidecar is meant to end, but with exit code 0. */
+/** Returns the init containers, other than sidecars, that have not exited with code 0. */
 const failedInitContainers = (pod: V1Pod): V1ContainerStatus[] =>
   (pod.status?.initContainerStatuses ?? []).filter(
     (status) => !lastingStatuses(pod).includes(status) && status.state?.terminated?.exitCode !== 0,
   );
 
-/** Messages of runtimes about a program that is not in the image, or is none. */
+/** Container runtime errors for a program that is missing from the image or is not executable. */
 const notThere =
   /executable file not found|no such file or directory|permission denied|exec format error|not a directory/i;
 
-/** Messages of a runtime that gave up on the container, or on its sandbox, because the node was too slow. */
+/** Container runtime errors for a container or sandbox that timed out because the node was too slow. */
 const timedOut = /context (deadline exceeded|canceled)|namespace path: /;
 
 function startRemedy(missing: string | undefined): string {
@@ -197,8 +206,9 @@ function endOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | 
 }
 
 /**
- * A program that runs and is not ready, by the time for which it has not been: Kubernetes leaves most events out when there
- * are many. One that listens on 127.0.0.1 only is waited for as well, since some begin like that to prepare their data.
+ * Returns a failure for a program that has been running for too long without becoming ready. It uses elapsed time
+ * rather than event counts, because Kubernetes drops most events when there are many. A program that listens only on
+ * 127.0.0.1 gets the same time, because some do so while they initialize their data.
  */
 function unreadinessOf(
   container: V1ContainerStatus,

@@ -1,20 +1,21 @@
 import { podShell } from "../../../schema/run/spec.ts";
 
-/** Prints the sockets of all containers of a pod, which share their network. */
+/** A command that prints the TCP sockets of all containers in a pod, which share one network namespace. */
 export const listSockets = {
   container: podShell.container,
   command: [...podShell.command, "-c", "cat /proc/net/tcp /proc/net/tcp6"],
 };
 
-/** `0A` is the state of a socket that takes connections. */
+/** Matches the sockets in /proc/net/tcp whose state is `0A` (LISTEN). */
 const listening = /^ *\d+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) \S+ 0A /gm;
-/** 127.x.x.x and ::1; the kernel prints each four bytes as a number of the machine, lowest byte first. */
+/** Matches 127.x.x.x and ::1. The kernel prints each four bytes of an address as a little-endian number. */
 const loopback = /^(.{6}7F|0{24}01000000|0{16}FFFF0000.{6}7F)$/;
 
-/** Tells why nobody is served at a port: where the programs of a pod listen instead. */
+/** Explains why the readiness probe on a port fails, based on the addresses that the pod's programs listen on. */
 export function listeningProblem(sockets: string, port: number): string {
   const listeners = [...sockets.matchAll(listening)].map(([, address = "", number = ""]) => {
-    return { port: Number.parseInt(number, 16), isLocal: loopback.test(address) }; // local: only its own pod reaches it
+    // A loopback address is reachable only from the same pod.
+    return { port: Number.parseInt(number, 16), isLocal: loopback.test(address) };
   });
   const here = listeners.filter((listener) => listener.port === port);
   if (here.length > 0 && here.every(({ isLocal }) => isLocal)) {

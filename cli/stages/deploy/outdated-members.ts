@@ -3,11 +3,11 @@ import { programFailures } from "./failing-program.ts";
 import { waitingContainer } from "./refused-image.ts";
 
 /**
- * Deletes members of an earlier deployment that do not start, so that they start with the settings of this one. By itself a
- * StatefulSet replaces one after the other and waits for each to be ready, which members are not without the others.
+ * Deletes stuck member pods from an earlier revision, so that they restart with the new settings. A rolling update
+ * would deadlock: it waits for each pod to be ready, but a member cannot become ready without the others.
  *
- * @param warnings Events since the deployment began
- * @returns the other pods, without those that are being deleted
+ * @param warnings The warning events since the deployment started
+ * @returns the remaining pods, excluding those that are being deleted
  */
 export async function replaceOutdated(
   core: Pick<CoreV1Api, "deleteNamespacedPod">,

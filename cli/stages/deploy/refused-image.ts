@@ -1,7 +1,10 @@
 import type { CoreV1Event, V1Container, V1Pod } from "@kubernetes/client-node";
 import { podShell } from "../../../schema/run/spec.ts";
 
-/** Answers of registries, in the words of containerd, Docker and CRI-O. Others, such as a timeout, may pass. */
+/**
+ * Permanent registry errors, as containerd, Docker and CRI-O report them. Other errors, such as timeouts, may be
+ * transient.
+ */
 const finalAnswers =
   /(: |^)(not found|manifest unknown|name unknown|pull access denied|denied|unauthorized|authentication required|no basic auth credentials|invalid reference format|40[134]\b)/i;
 /** Docker Hub's rate limit lasts for hours, unlike the HTTP 429 of other registries. */
@@ -15,13 +18,14 @@ const dockerRemedy =
 const waitingReasons = ["ErrImagePull", "ImagePullBackOff"];
 
 /**
- * Finds an image that no waiting will bring: a registry has refused it twice, so the cluster had the time to learn of
- * new credentials.
+ * Finds an image that the cluster cannot pull. The registry must have rejected it twice, so that the cluster has had
+ * time to pick up new credentials.
  *
- * @param events Warnings since the deployment began: earlier ones may be of an image that was pushed meanwhile
- * @param wanted Images of what is being deployed: pods of an earlier deployment may wait for others
- * @param target Name of the cluster target
- * @returns an error text for the deployment that it has ended
+ * @param events The warnings since the deployment started. Earlier ones may concern an image that has since been
+ * pushed.
+ * @param wanted The images being deployed. Pods of an earlier deployment may be waiting for other images.
+ * @param target The name of the cluster target
+ * @returns the error message for the deployment, or undefined if there is no such image
  */
 export function refusedImageText(
   pods: readonly V1Pod[],
@@ -51,7 +55,7 @@ export function refusedImageText(
   return undefined;
 }
 
-/** The first container of a pod that waits for its image. */
+/** Returns the first container of a pod that is waiting because its image pull failed. */
 export function waitingContainer({ spec, status }: V1Pod): V1Container | undefined {
   const states = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const waiting = states.find(({ state }) => waitingReasons.includes(state?.waiting?.reason ?? ""));
@@ -67,7 +71,7 @@ export function imageRemedy(container: string): string {
   );
 }
 
-/** All images that a resource's containers name. */
+/** Yields every image reference in a resource's inputs. */
 export function* imagesIn(inputs: unknown): Generator<string> {
   if (typeof inputs !== "object" || inputs === null) return;
   for (const [key, value] of Object.entries(inputs)) {

@@ -10,9 +10,10 @@ import type { Console } from "../../terminal/console.ts";
 export type RunOutcome = Awaited<ReturnType<typeof judge>>;
 
 /**
- * Analyses a run folder and writes its reports, and its summary where it has none.
+ * Analyzes a run folder and writes its reports, and its summary if it has none.
  *
- * @returns besides the summary today's judgement, `anew`: another one only where an earlier verdict stands
+ * @returns the `summary` and, as `anew`, the summary that this version computes. They differ only if a previously
+ * recorded verdict is kept.
  */
 export async function judge(folder: string, overlay: NamedOverlay | null = null) {
   const analysis = await analyse(folder);
@@ -20,12 +21,12 @@ export async function judge(folder: string, overlay: NamedOverlay | null = null)
   return { summary, anew, analysis, folder, reports: await writeReports(folder, analysis, overlay) };
 }
 
-/** Prints a run's verdict and where its report is. */
+/** Prints a run's verdict and the path of its report. */
 export function announce(outcome: RunOutcome, console: Console): void {
   const { summary, anew, reports } = outcome;
   if (anew !== summary) console.warn(otherJudgement(summary, anew));
   const text = renderSummary(summary, {
-    color: process.stdout.isTTY === true && process.stdout.hasColors(), // NO_COLOR is heeded
+    color: process.stdout.isTTY === true && process.stdout.hasColors(), // `hasColors` respects NO_COLOR.
     width: process.stdout.columns ?? 100,
     report: relative(process.cwd(), reports.html),
   });

@@ -30,7 +30,7 @@ import {
   ServiceUnreachable,
 } from "../../cluster/cluster-client.ts";
 
-/** The conductor of a run, reached as an experiment's stack says. */
+/** Returns a client for a run's conductor, authenticated with a token derived from the stack's root secret. */
 export function conductorOf(
   connection: TargetConnection,
   experiment: string,
@@ -41,7 +41,7 @@ export function conductorOf(
   return new ConductorClient(kubeConfigOf(connection), conductorIn(namespaceOf(experiment)), { id: run, token });
 }
 
-/** The conductor as the command line sees it. */
+/** The CLI's client for the conductor's HTTP API. */
 export class ConductorClient {
   readonly #run: string;
   readonly #ask: (path: string, method?: string, body?: string) => Promise<ProxiedAnswer>;
@@ -54,16 +54,16 @@ export class ConductorClient {
   }
 
   /**
-   * State of the run, or undefined where there is no such run, or no conductor.
+   * Returns the status of the run, or undefined if the run or the conductor does not exist.
    *
-   * @throws ServiceUnreachable while the conductor does not answer: it may have the run
+   * @throws ServiceUnreachable if the conductor does not respond, in which case the run may still exist
    */
   async status(): Promise<RunStatus | undefined> {
     const body = await this.#find("status?brief");
     return body && parse(runStatusSchema, body, "status");
   }
 
-  /** Ends the run's faults at once: nobody waits for its results any more. */
+  /** Stops the run's faults immediately. Used when the run is abandoned. */
   async stop(): Promise<void> {
     await this.#ask("stop", "POST");
   }
@@ -73,16 +73,16 @@ export class ConductorClient {
     await this.#ask("end", "POST", JSON.stringify({ reason }));
   }
 
-  /** Specification of the run; call it once there is a status. */
+  /** Returns the run's specification. Call this only after `status` has returned a value. */
   async spec(): Promise<RunSpec> {
     return parse(runSpecSchema, await this.#get("files/spec.json"), "spec.json");
   }
 
   /**
-   * Fetches every file of the run into a folder, which appears whole or not at all. While the conductor does not answer
-   * it is asked again: it keeps the files. The note that leads to the run goes once the folder is there.
+   * Downloads all files of the run into a folder, which is created atomically. Requests are retried while the conductor
+   * is unreachable, since it keeps the files. The marker of the uncollected run is removed once the folder exists.
    *
-   * @throws RunFailure when a file cannot be had or does not match its checksum
+   * @throws RunFailure if a file cannot be downloaded or does not match its checksum
    */
   async collect(folder: string, extra: Readonly<Record<string, string>>, patience: AskAgainOptions): Promise<void> {
     const noteFolder = `${folder}${uncollectedSuffix}`;
@@ -96,7 +96,7 @@ export class ConductorClient {
       await rename(parts, folder);
     } catch (error) {
       await rm(parts, { recursive: true, force: true });
-      if (!existsSync(folder)) throw error; // else another command was faster
+      if (!existsSync(folder)) throw error; // If the folder exists, another command collected the run first.
     }
     await rm(noteFolder, { recursive: true, force: true });
   }
@@ -123,12 +123,12 @@ export class ConductorClient {
     throw new RunFailure(`run ${this.#run}: the conductor does not have ${path}`);
   }
 
-  /** The answer for a path; undefined where there is nothing. */
+  /** Returns the response body for a path, or undefined for a 404. */
   async #find(path: string): Promise<Buffer | undefined> {
     const { status, body } = await this.#ask(path);
     if (status === 404) return undefined;
     if (status !== 200) {
-      // The API server answers for the conductor when it throttles requests, or when a token has just expired.
+      // The API server responds in place of the conductor when it throttles requests or when a token has just expired.
       const isRejected = status === 429 || (status === 401 && /"kind": ?"Status"/.test(body.toString()));
       const Failure = status >= 500 || isRejected ? ServiceUnreachable : RunFailure;
       throw new Failure(

@@ -4,9 +4,9 @@ import { z } from "zod";
 const errorLine = z.object({ level: z.literal("error"), message: z.string(), error: z.string() });
 
 /**
- * Reads why a driver of a run ended in error from its log.
+ * Reads the error of a failed driver from its log.
  *
- * @returns undefined where none did, or its log does not tell
+ * @returns undefined if no driver of the run failed, or if its log has no error
  */
 export async function driverError(
   api: Pick<CoreV1Api, "listNamespacedPod" | "readNamespacedPodLog">,

@@ -5,7 +5,7 @@ import type { ExperimentStack } from "../../pulumi/stack.ts";
 import type { Session } from "../../terminal/session.ts";
 import type { ConductorClient } from "./conductor-client.ts";
 
-/** The conductor leaves members and links as they were before the run within this. */
+/** The time that the conductor may need to restore members and links to their state before the run. */
 const stopLimitMs = 90_000;
 
 interface FailedRun {
@@ -16,19 +16,20 @@ interface FailedRun {
 }
 
 /**
- * Stops a run that failed or was interrupted: its drivers and faults would hit the next one.
+ * Stops a run that failed or was interrupted, so that its drivers and faults do not affect the next run.
  *
- * @returns the state it ended in when some of its drivers delivered, so that their results can be judged
- * @throws the error, or what the conductor knows of its cause, when there is nothing to judge
+ * @returns the final status, if some drivers uploaded results that can be judged
+ * @throws the original error, or the cause that the conductor reports, if there are no results to judge
  */
 export async function stopFailed(
   error: unknown,
   { run, stack, signals, console }: FailedRun,
   conductor: Pick<ConductorClient, "status" | "stop">,
 ): Promise<RunStatus> {
-  const ask = () => conductor.status().catch(() => undefined); // no conductor, no better explanation
+  // If the conductor is unreachable, the original error is used.
+  const ask = () => conductor.status().catch(() => undefined);
   const problem = (await ask())?.problem;
-  await conductor.stop().catch(() => undefined); // without a conductor there are no faults
+  await conductor.stop().catch(() => undefined); // Without a conductor, there are no faults to stop.
   await stack.configure({ run: undefined }).catch(() => undefined); // the next `pulumi up` must not repeat the run
   const explained = problem === undefined ? error : new RunFailure(`run ${run}: ${problem}`, { cause: error });
   if (signals.command.aborted || problem !== undefined) throw explained;
@@ -50,6 +51,6 @@ export async function stopFailed(
 export const hasResults = (status: RunStatus | undefined): boolean =>
   status !== undefined && status.startAtMs !== null && status.problem === undefined;
 
-/** True for a run that has results, and if that is unknown because the conductor does not respond. */
+/** Returns true if the run has results, or if the conductor does not respond and the run might have some. */
 export const mayHaveResults = (conductor: Pick<ConductorClient, "status">): Promise<boolean> =>
   conductor.status().then(hasResults, () => true);

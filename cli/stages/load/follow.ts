@@ -5,11 +5,12 @@ import { describeLive, liveView, smoothRates } from "../../terminal/live.ts";
 import type { ConductorClient } from "./conductor-client.ts";
 
 /**
- * Shows the progress of a run from its deployment on.
+ * Shows the progress of a run, starting from its deployment.
  *
  * @param onStart Called once all drivers have joined
  * @param stop Cancels the wait; its reason is thrown
- * @returns the run's state once it is complete. A run with a problem never completes.
+ * @returns the run's status once it is complete. If the status reports a problem, the function waits until `stop` is
+ * aborted.
  */
 export async function followRun(
   conductor: Pick<ConductorClient, "status" | "spec">,
@@ -24,7 +25,8 @@ export async function followRun(
   const shown = new Set<string>();
   const steady = smoothRates();
   for (;;) {
-    const status = await conductor.status().catch(() => undefined); // not up yet, or restarting: asked again
+    // The conductor may be starting or restarting, so the next iteration retries.
+    const status = await conductor.status().catch(() => undefined);
     for (const notice of status?.notices ?? []) {
       if (!shown.has(notice)) console.warn(notice);
       shown.add(notice);
@@ -39,7 +41,7 @@ export async function followRun(
           `network is ready and ${status.workers.length} drivers have joined, ${took} after pulumi up started`,
         );
       }
-      spec ??= await conductor.spec().catch(() => undefined); // likewise
+      spec ??= await conductor.spec().catch(() => undefined); // If this request fails, the next iteration retries.
       const line = spec === undefined ? "starting the load" : describeLive(steady(liveView(status, spec)));
       if (console.terminal) {
         console.live(line);

@@ -31,19 +31,21 @@ interface ActiveRun {
 /**
  * Shows progress and watches the nodes until the load ends, and stops the load on an interrupt or a failure.
  *
- * @returns the final status, the failures of nodes, and the error if the run failed but has results to judge
+ * @returns the final status, any node failures, and the error if the run failed but has results to judge
  */
 export async function superviseLoad(request: RunRequest, { conductor, journal, deployed, loadStarted }: ActiveRun) {
   const { console, signals } = request;
   const over = new AbortController();
-  const stopLoad = () => void conductor.stop().catch(() => undefined); // without a conductor there are no faults
+  // Without a conductor, there are no faults to stop.
+  const stopLoad = () => void conductor.stop().catch(() => undefined);
   signals.command.addEventListener("abort", stopLoad, { once: true });
   const api = nodeApi(kubeConfigOf(request.target.connection));
   const nodes = new NodeWatch(api, namespaceOf(request.loaded.experiment.name), journal.console.warn);
   void nodes.run(over.signal);
   const onStart = () => {
     loadStarted.abort();
-    nodes.record((text) => void conductor.endInWarmUp(text).catch(() => undefined)); // its own node may have failed
+    // The request can fail, because the failed node may be the conductor's.
+    nodes.record((text) => void conductor.endInWarmUp(text).catch(() => undefined));
   };
   try {
     const completed = await Promise.race([
@@ -54,7 +56,7 @@ export async function superviseLoad(request: RunRequest, { conductor, journal, d
     await nodes.settle(signals.command);
     return { completed, nodes: nodes.observations, failure: undefined };
   } catch (failure) {
-    await deployed.catch(() => undefined); // lets Pulumi write its state first
+    await deployed.catch(() => undefined); // Wait for Pulumi to write its state first.
     const completed = await endFailed(failure, request, conductor, loadStarted.signal.aborted).catch((error) => {
       const [incident] = nodes.incidents;
       if (incident === undefined || signals.command.aborted) throw error;

@@ -31,8 +31,8 @@ export const podsOn = (node: string, pods: readonly V1Pod[]): string[] =>
     .map(({ metadata }) => metadata?.name ?? "");
 
 /**
- * Watches the nodes that have pods of an experiment. The command does this and not the conductor, because the failed node may be the
- * conductor's own, and because the conductor has no rights outside its namespace.
+ * Watches the nodes that run an experiment's pods. The CLI does this rather than the conductor, because the conductor's
+ * own node may fail and the conductor has no permissions outside its namespace.
  */
 export class NodeWatch {
   readonly #api: NodeApi;
@@ -41,7 +41,7 @@ export class NodeWatch {
   readonly #now: () => number;
   readonly #health = new NodeHealth();
   readonly #warned = new Set<string>();
-  /** By node, since the load began. */
+  /** The incidents since the load started, by node. */
   readonly #incidents = new Map<string, NodeIncident>();
   #onIncident: ((text: string) => void) | undefined;
   #problem: string | undefined;
@@ -62,7 +62,7 @@ export class NodeWatch {
     return { incidents: this.incidents, problem: this.#problem };
   }
 
-  /** Records incidents from now on. Until then, they are only shown. */
+  /** Starts recording incidents. Before this call, incidents only cause a warning. */
   record(onIncident: (text: string) => void): void {
     this.#onIncident = onIncident;
   }
@@ -77,7 +77,7 @@ export class NodeWatch {
     }
   }
 
-  /** Waits until each node of the experiment with a late heartbeat has either sent one or counts as failed. */
+  /** Waits until each of the experiment's nodes with a late heartbeat has either sent one or is considered failed. */
   async settle(stop: AbortSignal): Promise<void> {
     const occupied = await Promise.all(
       this.#health.overdue.map(async (node) => ((await this.#podsOn(node).catch(() => [])).length > 0 ? [node] : [])),

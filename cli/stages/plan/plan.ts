@@ -22,7 +22,7 @@ export const planFor = async (
  * Plans a deployment to a running cluster and determines its effect on stored data. Changes nothing.
  *
  * @param discard Allows data loss
- * @returns the plan, and whether data is kept or discarded, if there is any yet
+ * @returns the plan, and whether any existing data is kept or discarded
  * @throws InputError if data would be lost and `discard` is false
  */
 export async function planOnCluster(

@@ -16,16 +16,20 @@ export async function findCluster(loaded: LoadedExperiment, given: CommonOptions
     console.info(`deploying to ${defaultTarget().reason}; use --target or --context to change this`);
   }
   const running = await chosen.module.find(chosen.settings).catch(async (error: unknown) => {
-    await requireMachine(chosen); // reports all missing prerequisites, not only the first
+    await requireMachine(chosen); // This reports all missing prerequisites, not only the first.
     throw error;
   });
   if (running === undefined) await requireMachine(chosen);
   return { chosen, name, running };
 }
 
-/** @throws EnvironmentError that lists every prerequisite for a cluster that this machine lacks, like `orrery doctor` */
+/**
+ * Checks this machine's prerequisites for running the cluster, like `orrery doctor`.
+ *
+ * @throws EnvironmentError that lists every missing prerequisite
+ */
 async function requireMachine({ name, module, settings }: ChosenTarget): Promise<void> {
-  if (!module.takesImages) return; // its cluster is elsewhere
+  if (!module.takesImages) return; // The target's cluster does not run on this machine.
   const failed = (await module.preflight(settings)).filter(({ status }) => status === "fail");
   if (failed.length === 0) return;
   throw new EnvironmentError(

@@ -3,7 +3,7 @@ import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { needsOf } from "../../../targets/preflight/needs.ts";
 
-/** Returns the image references that an experiment contains itself, such as `image: mychain:dev`, including those of upgrades. */
+/** Returns the literal image references in an experiment, such as `image: mychain:dev`, including those of upgrades. */
 export async function imageReferencesOf({ experiment, traits }: Plan): Promise<string[]> {
   const namedImage = "orrery.dev/named:sample";
   const graph = await sampleGraph(experiment, { target: { ...traits, images: () => namedImage } });

@@ -20,7 +20,10 @@ export function defaultTarget(): { readonly name: TargetName; readonly reason: s
   return { name: "kind", reason: "kind on your Docker, since the embedded cluster needs Linux and root" };
 }
 
-/** Name of the chosen target: `--context` means an existing context, else {@link defaultTarget}. */
+/**
+ * Returns the name of the chosen target. Without `--target`, it is `context` if `--context` is set, and otherwise
+ * {@link defaultTarget}.
+ */
 export function targetName(options: CommonOptions): TargetName {
   const name = options.target ?? (options.context === undefined ? defaultTarget().name : "context");
   if (!isTargetName(name)) {
@@ -30,10 +33,10 @@ export function targetName(options: CommonOptions): TargetName {
 }
 
 /**
- * The target of the command line with its settings.
+ * Resolves the target and its settings from the command-line options.
  *
- * @param needsCluster False for commands that can do without one, and so without the settings it is found by
- * @throws InputError with everything that is wrong with them
+ * @param needsCluster False if the command works without a cluster, so that the settings that locate one are optional
+ * @throws InputError that lists every invalid or missing setting
  */
 export async function chooseTarget(options: CommonOptions, needsCluster = true) {
   const name = targetName(options);
@@ -49,7 +52,10 @@ export async function chooseTarget(options: CommonOptions, needsCluster = true) 
   return { name, module, settings, config: configOf(name, settings) };
 }
 
-/** Images and options stay as they are in the stack's configuration when the command line names none. */
+/**
+ * Returns the stack configuration for a target. Images and options are omitted if none are given, so that the stack
+ * keeps its current values.
+ */
 function configOf(target: TargetName, { context, images, options }: TargetSettings): StackConfig {
   return {
     target,

@@ -5,10 +5,10 @@ import { formerName } from "../../../schema/images/folder-image.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 
 /**
- * Warnings about images that are named for an experiment and that it does not run.
+ * Returns warnings about `--image` overrides for images that the experiment does not use.
  *
- * @param named Their references by name
- * @throws InputError for a name that no image has: another one would run in its place
+ * @param named The overriding references, by image name
+ * @throws InputError for an unknown image name, because the default image would silently run instead
  */
 export function unusedImages(
   named: Readonly<Record<string, string>>,
