@@ -3,27 +3,31 @@ import { getPartition } from "@pulumi/aws/getPartition.js";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterSettings } from "./settings.ts";
 
-/** Zones in which EKS puts no control plane (EKS User Guide, subnet requirements), by ids that are the same in all accounts. */
+/**
+ * The zones that cannot host an EKS control plane (EKS User Guide, subnet requirements). Zone IDs are the same in all
+ * accounts.
+ */
 const excludeZoneIds = ["use1-az3", "usw1-az2", "cac1-az3"];
 
-/** Facts that differ between AWS accounts and regions. */
+/** The values that differ between AWS accounts and regions. */
 export interface AccountFacts {
-  /** Letters of the availability zones to use. */
+  /** The letters of the availability zones to use. */
   readonly zones: readonly string[];
-  /** First part of every ARN: `aws`, `aws-us-gov`, `aws-cn`. */
+  /** The AWS partition that appears in every ARN: `aws`, `aws-us-gov` or `aws-cn`. */
   readonly partition: string;
 }
 
 /**
- * Asks AWS for the account's zones, of which the first two are taken where the settings name none.
+ * Queries AWS for the account's partition and availability zones. Selects the first two zones if the settings list
+ * none.
  *
- * @throws RunError when the settings name one that cannot be used
+ * @throws RunError if the settings list a zone that the account cannot use
  */
 export async function accountFacts(
   { region, zones }: Pick<ClusterSettings, "region" | "zones">,
   options: pulumi.InvokeOptions,
 ): Promise<AccountFacts> {
-  const filters = [{ name: "zone-type", values: ["availability-zone"] }]; // no local zones
+  const filters = [{ name: "zone-type", values: ["availability-zone"] }]; // This excludes AWS Local Zones.
   const { names } = await getAvailabilityZones({ filters, excludeZoneIds }, options);
   const usable = names.map((name) => name.slice(region.length)).sort();
   const unusable = zones?.filter((zone) => !usable.includes(zone)) ?? [];

@@ -1,14 +1,20 @@
 import { BlockList } from "node:net";
 
-/** Everything in the cluster's VPC: nodes, pods, and the control plane of clusters that have no subnets for it. */
+/**
+ * The address range of the cluster's VPC. It contains the nodes, the pods, and the control plane if that has no
+ * dedicated subnets.
+ */
 export const vpcCidr = "10.0.0.0/16";
-/** Interfaces of the control plane, and nothing else. */
+/** The address range reserved for the control plane's network interfaces. */
 export const controlPlaneCidr = "10.0.16.0/24";
 
-/** The subnet of each zone in {@link controlPlaneCidr}; EKS recommends 16 addresses. */
+/** Returns a zone's subnet within {@link controlPlaneCidr}. EKS recommends 16 addresses. */
 export const controlPlaneSubnet = (zone: number): string => `10.0.16.${zone * 16}/28`;
 
-/** The smallest range that has the API server, by its own addresses; the whole VPC where they are unknown. */
+/**
+ * Returns the smallest known range that contains the API server's addresses, or the entire VPC range if there are no
+ * addresses.
+ */
 export function apiServerRange(addresses: readonly string[]): string {
   const control = new BlockList();
   const [network = "", prefix] = controlPlaneCidr.split("/");

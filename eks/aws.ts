@@ -4,17 +4,19 @@ import { type ExecResult, exec, explainMissing, readJson, tail } from "../toolch
 
 const website = "https://docs.aws.amazon.com/cli/latest/userguide/getting-started-install.html";
 
-/** Runs the AWS command line: the kubeconfig of an EKS cluster needs it for tokens, so it is asked for the rest as well. */
+/**
+ * Runs the AWS CLI. An EKS kubeconfig already requires the CLI for tokens, so it is used for all other AWS calls too.
+ */
 const runAws = async (args: readonly string[], signal?: AbortSignal): Promise<ExecResult> =>
   await exec("aws", args, { signal, timeoutMs: 60_000 }).catch(
     explainMissing("aws is not on PATH.", `Install it: ${website}`),
   );
 
 /**
- * Names the owner of the credentials in use.
+ * Returns the identity of the current AWS credentials.
  *
- * @returns the account and the ARN of user or role
- * @throws EnvironmentError when there are none, or they have expired
+ * @returns the account ID and the ARN of the user or role
+ * @throws EnvironmentError if the credentials are missing or expired
  */
 export async function callerIdentity(
   signal?: AbortSignal,
@@ -26,7 +28,10 @@ export async function callerIdentity(
   return { account: Account, arn: Arn };
 }
 
-/** `ACTIVE`, `CREATING` and so on; undefined when there is no such cluster. */
+/**
+ * Returns the cluster's status (such as `ACTIVE` or `CREATING`) and version, or undefined if the cluster does not
+ * exist.
+ */
 export async function clusterStatus(
   name: string,
   region: string,
@@ -39,7 +44,7 @@ export async function clusterStatus(
   return parse(z.object({ cluster: z.object({ status: z.string(), version: z.string() }) }), result, args).cluster;
 }
 
-/** Reads a quota of the account in a region, by the codes that `aws service-quotas` uses. */
+/** Returns an account quota in a region. The quota is identified by the codes that `aws service-quotas` uses. */
 export async function serviceQuota(
   quota: { readonly service: string; readonly code: string },
   region: string,
@@ -51,9 +56,10 @@ export async function serviceQuota(
 }
 
 /**
- * Refuses while there are volumes of experiments in a cluster: without it nothing would delete them, and they cost money.
+ * Checks that a cluster has no experiment volumes left. After the cluster is deleted, such volumes would be orphaned
+ * and still cost money.
  *
- * @throws EnvironmentError naming them
+ * @throws EnvironmentError listing the remaining volumes
  */
 export async function requireNoVolumes(cluster: string, region: string): Promise<void> {
   const filters = [`Name=tag:orrery.dev/cluster,Values=${cluster}`, "Name=tag:ebs.csi.aws.com/cluster,Values=true"];
@@ -67,7 +73,7 @@ export async function requireNoVolumes(cluster: string, region: string): Promise
   );
 }
 
-/** Writes the cluster's context into a kubeconfig, which is made where there is none. */
+/** Writes the cluster's context to a kubeconfig file, and creates the file if necessary. */
 export async function updateKubeconfig(
   target: { readonly cluster: string; readonly region: string; readonly context: string; readonly kubeconfig: string },
   signal?: AbortSignal,

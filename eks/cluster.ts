@@ -13,7 +13,7 @@ import { EksIngress } from "./ingress.ts";
 import type { EksNetwork } from "./network.ts";
 import { architectureOf, type ClusterSettings, supportOf, tagsOf } from "./settings.ts";
 
-/** Name of the StorageClass experiments use. */
+/** The name of the StorageClass that experiments use. */
 export const storageClass = "gp3";
 const managedPolicy = ({ partition }: Scope, name: string) => `arn:${partition}:iam::aws:policy/${name}`;
 const csiAccount = "system:serviceaccount:kube-system:ebs-csi-controller-sa";
@@ -21,19 +21,20 @@ const csiAccount = "system:serviceaccount:kube-system:ebs-csi-controller-sa";
 export interface EksClusterArgs extends Pick<AccountFacts, "partition"> {
   readonly settings: ClusterSettings;
   readonly network: EksNetwork;
-  /** Names of the images that get a repository. */
+  /** The names of the images that need an ECR repository. */
   readonly images: readonly string[];
-  /** Asked before what makes and deletes volumes is deleted; may refuse. */
+  /** A hook that runs before the EBS CSI driver is deleted. It can throw to block the deletion. */
   readonly beforeDeletion?: pulumi.ResourceHook;
 }
 
 /**
- * A Kubernetes of EKS with nodes, volumes and image repositories.
+ * An EKS cluster with nodes, volumes and image repositories.
  *
- * It creates: the control plane, whose API answers inside the VPC and to the ranges of `apiAccess`; one managed node group
- * on private subnets with encrypted disks and IMDSv2; the add-ons for network (NetworkPolicies enforced), DNS, proxy and
- * EBS volumes, the last with a role of its own through OIDC; an encrypted default StorageClass that deletes its volumes;
- * an ingress controller if asked for ({@link EksIngress}); and an ECR repository per image. Cost: see cost.ts.
+ * It creates: the control plane, whose API is reachable from the VPC and from the `apiAccess` ranges; one managed node
+ * group on private subnets with encrypted disks and IMDSv2; the add-ons for networking (with NetworkPolicy
+ * enforcement), DNS, kube-proxy and EBS volumes, the last with a dedicated IAM role through OIDC; an encrypted default
+ * StorageClass that deletes released volumes; an optional ingress controller ({@link EksIngress}); and an ECR
+ * repository per image. Cost: see cost.ts.
  *
  * ```ts
  * const args = {settings, network, partition: "aws", images: ["kv", "driver"]};
@@ -43,7 +44,7 @@ export interface EksClusterArgs extends Pick<AccountFacts, "partition"> {
 export class EksCluster extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
   readonly repositories: Readonly<Record<string, pulumi.Output<string>>>;
-  /** DNS name under which web apps answer; absent without `ingressAccess`. */
+  /** The DNS name at which web apps are served. It is absent if `ingressAccess` is empty. */
   readonly ingress?: pulumi.Output<string>;
 
   constructor(name: string, args: EksClusterArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -51,7 +52,8 @@ export class EksCluster extends pulumi.ComponentResource {
     const scope: Scope = { name, ...args, parent: this };
     const controlPlane = createControlPlane(scope);
     const network = createAddon(scope, controlPlane, "vpc-cni", [], {
-      configurationValues: JSON.stringify({ enableNetworkPolicy: "true" }), // before nodes, so that no pod starts without
+      // This add-on is created before the nodes, so that no pod starts without NetworkPolicy enforcement.
+      configurationValues: JSON.stringify({ enableNetworkPolicy: "true" }),
     });
     const nodes = createNodes(scope, controlPlane, [network]);
     for (const addon of ["coredns", "kube-proxy"]) createAddon(scope, controlPlane, addon, [nodes]);
@@ -73,11 +75,11 @@ interface Scope extends EksClusterArgs {
   readonly parent: pulumi.Resource;
 }
 
-/** Trust policy that lets one service or account take a role, and nobody else. */
+/** Returns an IAM trust policy that allows only one service or account to assume a role. */
 const trust = (statement: Readonly<Record<string, unknown>>): string =>
   JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect: "Allow", ...statement }] });
 
-/** A role of an AWS service with policies AWS keeps. */
+/** Creates an IAM role for an AWS service and attaches AWS-managed policies to it. */
 function createServiceRole(scope: Scope, name: string, service: string, policies: readonly string[]) {
   const { parent } = scope;
   const role = new Role(
@@ -104,10 +106,11 @@ function createControlPlane(scope: Scope): Cluster {
     {
       name: settings.name,
       version: settings.kubernetes,
-      upgradePolicy: { supportType: supportOf(settings.kubernetes) }, // EKS upgrades it when standard support ends
+      // EKS upgrades the cluster when standard support ends.
+      upgradePolicy: { supportType: supportOf(settings.kubernetes) },
       roleArn: role.arn,
       accessConfig: { authenticationMode: "API", bootstrapClusterCreatorAdminPermissions: true },
-      kubernetesNetworkConfig: { serviceIpv4Cidr: "172.20.0.0/16" }, // as target.ts says
+      kubernetesNetworkConfig: { serviceIpv4Cidr: "172.20.0.0/16" }, // This must match `serviceCidr` in target.ts.
       vpcConfig: {
         subnetIds: [...network.controlSubnets],
         endpointPrivateAccess: true,
@@ -118,7 +121,8 @@ function createControlPlane(scope: Scope): Cluster {
     {
       parent,
       dependsOn: [...attached, ...network.ready],
-      ignoreChanges: ["vpcConfig.subnetIds"], // clusters of earlier versions stay in the nodes' subnets
+      // Clusters created by earlier Orrery versions keep their control plane in the node subnets.
+      ignoreChanges: ["vpcConfig.subnetIds"],
     },
   );
 }
@@ -141,10 +145,11 @@ function createNodes(scope: Scope, cluster: Cluster, needed: readonly pulumi.Res
           ebs: { volumeSize: settings.disk, volumeType: "gp3", encrypted: "true", deleteOnTermination: "true" },
         },
       ],
-      metadataOptions: { httpTokens: "required", httpPutResponseHopLimit: 1 }, // pods cannot borrow the node's role
+      // This prevents pods from using the node's IAM role.
+      metadataOptions: { httpTokens: "required", httpPutResponseHopLimit: 1 },
       tagSpecifications: ["instance", "volume", "network-interface"].map((resourceType) => ({
         resourceType,
-        tags: tagsOf(settings), // what a launch template makes does not get the provider's default tags
+        tags: tagsOf(settings), // Resources created from a launch template do not get the provider's default tags.
       })),
     },
     { parent },
@@ -181,7 +186,10 @@ function createAddon(
   );
 }
 
-/** Creates the driver that makes volumes, and deletes them while its role still may. */
+/**
+ * Creates the EBS CSI driver add-on. It depends on its role policy, so that it can still delete volumes during
+ * teardown.
+ */
 function createVolumeDriver(scope: Scope, cluster: Cluster, nodes: NodeGroup): Addon {
   const { role, attached } = createVolumeRole(scope, cluster);
   const hooks = scope.beforeDeletion === undefined ? {} : { beforeDelete: [scope.beforeDeletion] };
@@ -189,7 +197,10 @@ function createVolumeDriver(scope: Scope, cluster: Cluster, nodes: NodeGroup): A
   return createAddon(scope, cluster, "aws-ebs-csi-driver", [nodes, attached], settings, hooks);
 }
 
-/** The role of the volume controller's ServiceAccount: the cluster's own tokens are its credentials (IRSA). */
+/**
+ * Creates the IAM role for the EBS CSI controller's ServiceAccount, which authenticates with cluster-issued tokens
+ * (IRSA).
+ */
 function createVolumeRole(scope: Scope, cluster: Cluster) {
   const { name, parent } = scope;
   const issuer = cluster.identities.apply((identities) => identities[0]?.oidcs?.[0]?.issuer ?? "");
@@ -212,7 +223,7 @@ function createVolumeRole(scope: Scope, cluster: Cluster) {
   return { role, attached };
 }
 
-/** A kubeconfig without secrets: the AWS command line makes a token for each use. */
+/** Returns a kubeconfig that contains no secrets. The AWS CLI generates a token for each use. */
 function kubeconfigOf({ region }: ClusterSettings, cluster: Cluster): pulumi.Output<string> {
   const authority = cluster.certificateAuthority.apply((found) => found?.data ?? "");
   return pulumi.all([cluster.name, cluster.endpoint, authority]).apply(([name, server, data]) =>
@@ -239,7 +250,10 @@ function kubeconfigOf({ region }: ClusterSettings, cluster: Cluster): pulumi.Out
   );
 }
 
-/** Deletes the disk with the claim, so that a destroyed experiment leaves none behind. */
+/**
+ * Creates the default StorageClass. It deletes each disk with its claim, so that a destroyed experiment leaves no disks
+ * behind.
+ */
 function createStorageClass(
   { name, settings, parent }: Scope,
   provider: k8s.Provider,
@@ -259,7 +273,7 @@ function createStorageClass(
       provisioner: "ebs.csi.aws.com",
       parameters: { type: "gp3", encrypted: "true", "csi.storage.k8s.io/fstype": "ext4", ...Object.fromEntries(tags) },
       reclaimPolicy: "Delete",
-      volumeBindingMode: "WaitForFirstConsumer", // a disk lives in one zone: the pod's
+      volumeBindingMode: "WaitForFirstConsumer", // A disk belongs to one zone, which must be the pod's zone.
       allowVolumeExpansion: true,
     },
     { parent, provider, dependsOn: [...needed] },
@@ -271,8 +285,10 @@ function createRepositories({ name, settings, images, parent }: Scope): Record<s
     const repository = new Repository(
       `${name}-image-${image}`,
       {
-        name: `${settings.name}/${image.replaceAll("__", "/")}`, // older ECR clients reject consecutive separators
-        imageTagMutability: "MUTABLE", // pods name digests, and another compiler makes other programs of the same sources
+        name: `${settings.name}/${image.replaceAll("__", "/")}`, // Older ECR clients reject consecutive separators.
+        // Pods reference images by digest, and a different compiler can produce different binaries from the same
+        // sources.
+        imageTagMutability: "MUTABLE",
         imageScanningConfiguration: { scanOnPush: true },
         encryptionConfigurations: [{ encryptionType: "AES256" }],
         forceDelete: true,

@@ -8,7 +8,10 @@ import { callerIdentity, clusterStatus, updateKubeconfig } from "./aws.ts";
 import { eksPreflight } from "./doctor.ts";
 import { placeOf } from "./place.ts";
 
-/** An EKS cluster made by the stack in this folder. Never made on the way: it costs money and takes a quarter hour. */
+/**
+ * The CLI side of the `eks` target. The stack in this folder creates the cluster. It is never created on demand,
+ * because it costs money and takes about 15 minutes.
+ */
 export const eksModule: TargetModule = {
   takesImages: false,
   options: z.strictObject({
@@ -33,7 +36,8 @@ export const eksModule: TargetModule = {
     return connection;
   },
   prepare: async (settings, deployment, { signal }) => {
-    await requireImages(eksModule, settings, deployment.images); // what is not named is found out before anything
+    // Missing image references are reported before any AWS call.
+    await requireImages(eksModule, settings, deployment.images);
     const { cluster, region, connection } = placeOf(settings);
     await callerIdentity(signal);
     const version = await requireCluster(cluster, region, signal);

@@ -2,8 +2,9 @@ import type { Footprint } from "../schema/results/preview.ts";
 import { type ClusterSettings, clusterSettingsSchema, supportOf } from "./settings.ts";
 
 /**
- * List prices in US dollars, without tax, discounts and data transfer, from AWS's public price pages:
- * aws.amazon.com/{ec2,eks,vpc,ebs,elasticloadbalancing}/pricing. Other regions are mostly 0 to 30 % dearer. Check them before you rely on them.
+ * List prices in US dollars, excluding tax, discounts and data transfer, from AWS's public price pages:
+ * aws.amazon.com/{ec2,eks,vpc,ebs,elasticloadbalancing}/pricing. Most other regions cost 0 to 30 % more. Check the
+ * prices before you rely on them.
  */
 export const prices = {
   asOf: "2026-06",
@@ -12,7 +13,7 @@ export const prices = {
   natGatewayPerHour: 0.045,
   publicAddressPerHour: 0.005,
   gp3PerGibMonth: 0.08,
-  /** With one capacity unit in use. */
+  /** The price of a load balancer that uses one capacity unit. */
   loadBalancerPerHour: 0.0225 + 0.006,
   instancesPerHour: {
     "t3.large": 0.0832,
@@ -35,14 +36,15 @@ const hoursPerMonth = 730;
 
 export interface CostLine {
   readonly what: string;
-  /** US dollars an hour; absent where the table has no price. */
+  /** The price in US dollars per hour. It is absent if the price table has no entry. */
   readonly perHour?: number;
 }
 
-/** Price of a cluster per hour by the price table, line by line. Experiments' volumes come on top. */
+/** Returns the itemized hourly cost of a cluster, based on the price table. Experiment volumes are not included. */
 export function estimate(settings: ClusterSettings): CostLine[] {
   const { kubernetes, instanceTypes, nodes, disk, ingressAccess } = settings;
-  const addresses = 1 + (ingressAccess.length > 0 ? (settings.zones?.length ?? 2) : 0); // a load balancer has one a zone
+  // A load balancer has one public address per zone.
+  const addresses = 1 + (ingressAccess.length > 0 ? (settings.zones?.length ?? 2) : 0);
   const known = instanceTypes.map((type) => prices.instancesPerHour[type]);
   const dearest = known.some((price) => price === undefined)
     ? undefined
@@ -68,14 +70,15 @@ export function estimate(settings: ClusterSettings): CostLine[] {
 }
 
 /**
- * Free capacity for pods on a node of the default type, m7i.xlarge: 4 cores and 16 GiB less what Amazon's node image reserves
- * (80m of CPU, 255 MiB and 11 MiB for each of 58 pods, 100 MiB kept free) and what EKS runs on every node.
+ * The capacity available to pods on the default node type, m7i.xlarge. This is 4 cores and 16 GiB, minus the
+ * reservations of Amazon's node image (80m of CPU, 255 MiB plus 11 MiB for each of 58 pods, and 100 MiB kept free) and
+ * the system pods that EKS runs on every node.
  */
 const freePerNode = { cpu: 3.7, memory: (16 * 1024 - 255 - 11 * 58 - 100 - 300) * 2 ** 20, pods: 54 };
 
 /**
- * US dollars an hour of a cluster with default settings, made for one stack alone: as many nodes as its pods need in sum, at
- * least the default number, and its volumes.
+ * Returns the cost of a default cluster dedicated to one stack, including its volumes, in US dollars per hour. The
+ * cluster has enough nodes for the total pod requests, and at least the default number.
  */
 export function stackCost({ cpu, memory, pods, storage }: Footprint): number {
   const settings = clusterSettingsSchema.parse({ region: prices.region, owner: "estimate", ttl: "1h", private: true });
@@ -85,7 +88,7 @@ export function stackCost({ cpu, memory, pods, storage }: Footprint): number {
   return cluster + ((storage / 2 ** 30) * prices.gp3PerGibMonth) / hoursPerMonth;
 }
 
-/** The estimate as one line for people. */
+/** Formats the cost estimate as one human-readable line. */
 export function describeCost(settings: ClusterSettings): string {
   const lines = estimate(settings);
   const sum = lines.reduce((all, line) => all + (line.perHour ?? 0), 0);

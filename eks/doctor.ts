@@ -5,7 +5,7 @@ import { OrreryHome } from "../toolchain/home.ts";
 import { callerIdentity, clusterStatus, serviceQuota } from "./aws.ts";
 import { placeOf } from "./place.ts";
 
-/** This machine, the AWS credentials, and the state of the cluster. */
+/** Checks this machine, the AWS credentials and the cluster status. */
 export async function eksPreflight(settings: TargetSettings): Promise<readonly Check[]> {
   const machine = await doctor(OrreryHome.fromEnvironment(), { target: "context" });
   const credentials = await attempt("credentials", "valid AWS credentials", async () => (await callerIdentity()).arn);
@@ -21,8 +21,8 @@ export async function eksPreflight(settings: TargetSettings): Promise<readonly C
 }
 
 /**
- * Quotas that a cluster with default settings needs in a region. Codes: Amazon EC2 and VPC service
- * quotas in the AWS General Reference. What is in use already is not known here.
+ * The regional quotas that a cluster with default settings needs. The codes are from the Amazon EC2 and VPC service
+ * quotas in the AWS General Reference. Current usage is not taken into account.
  */
 const quotas = [
   { name: "vCPUs", service: "ec2", code: "L-1216C47A", needed: 12, of: "running On-Demand Standard instances" },
@@ -30,7 +30,7 @@ const quotas = [
   { name: "VPCs", service: "vpc", code: "L-F678F1CE", needed: 1, of: "VPCs per region" },
 ] as const;
 
-/** Checks that a cluster could be made where there is none. Credentials that may not read quotas only warn. */
+/** Checks that the account's quotas allow a new cluster. A quota that cannot be read causes only a warning. */
 async function quotaChecks(region: string): Promise<Check[]> {
   return await Promise.all(
     quotas.map(async (quota) => {

@@ -12,20 +12,20 @@ export function repositoryNames(contexts: ContextList): string[] {
 
 export interface PublishedImagesArgs {
   readonly settings: ClusterSettings;
-  /** URL of the repository of each image. */
+  /** The repository URL of each image. */
   readonly repositories: Readonly<Record<string, pulumi.Output<string>>>;
-  /** Credentials for pushing. */
+  /** The registry credentials for pushing. */
   readonly login: pulumi.Output<{ readonly userName: string; readonly password: string }>;
-  /** Folder that `orrery images context` wrote, and what is in it, in an order in which it can be built. */
+  /** The folder that `orrery images context` wrote. `contexts` lists its build contexts in dependency order. */
   readonly folder: string;
   readonly contexts: ContextList;
 }
 
 /**
- * Images built by BuildKit for the processors of the nodes and pushed to the cluster's repositories. Their tags are
- * hashes of what goes in, so that an unchanged image is neither built nor pushed again.
+ * Builds images with BuildKit for the node architecture and pushes them to the cluster's repositories. The tags are
+ * hashes of the build inputs, so an unchanged image is neither built nor pushed again.
  *
- * It creates: an Image of docker-build for each context. Cost: what the repositories store.
+ * It creates: a docker-build Image for each context. Cost: repository storage.
  *
  * ```ts
  * const published = new PublishedImages("images", {settings, repositories, login, folder, contexts}, {provider: aws});
@@ -33,7 +33,7 @@ export interface PublishedImagesArgs {
  * ```
  */
 export class PublishedImages extends pulumi.ComponentResource {
-  /** References to run, with their digests, by image. */
+  /** The references of the pushed images, including digests, by image name. */
   readonly references: Readonly<Record<string, pulumi.Output<string>>>;
 
   constructor(name: string, args: PublishedImagesArgs, opts?: pulumi.ComponentResourceOptions) {

@@ -4,7 +4,7 @@ import { restrictedContainer, restrictedPod, spreadOverNodes } from "../componen
 import { images } from "../images/table.ts";
 import { type ClusterSettings, tagsOf } from "./settings.ts";
 
-/** Name of the IngressClass; users give it as `-T ingressClass=traefik` (README.md). */
+/** The name of the IngressClass. Users pass it as `-T ingressClass=traefik` (see README.md). */
 export const ingressClass = "traefik";
 const image = images.ingress.upstream;
 const name = "traefik";
@@ -13,23 +13,23 @@ const ports = { web: 8000, websecure: 8443, probes: 8080 } as const;
 
 export interface EksIngressArgs {
   readonly settings: ClusterSettings;
-  /** Nodes to run on, without which nothing becomes ready. */
+  /** The node groups that must exist before the controller can become ready. */
   readonly needed: readonly pulumi.Resource[];
 }
 
 /**
- * An ingress controller behind a network load balancer that lets in the address ranges of `ingressAccess` only.
+ * An ingress controller behind a network load balancer that accepts traffic only from the `ingressAccess` ranges.
  *
- * It creates: a Namespace, an account that may read Ingress objects and what they lead to, two Traefik pods with a
- * PodDisruptionBudget, an IngressClass and a Service of type LoadBalancer. Its deletion deletes the load balancer: the
- * Service goes while the nodes and the cloud controller are still there. Cost: see cost.ts.
+ * It creates: a Namespace, a ServiceAccount that can read Ingress objects and their backends, two Traefik pods with a
+ * PodDisruptionBudget, an IngressClass and a Service of type LoadBalancer. Deleting the component also deletes the load
+ * balancer, because the Service is deleted while the nodes and the cloud controller still exist. Cost: see cost.ts.
  *
  * ```ts
  * new EksIngress("ingress", {settings, needed: [nodes]}, {provider: kubernetes});
  * ```
  */
 export class EksIngress extends pulumi.ComponentResource {
-  /** DNS name of the load balancer. */
+  /** The DNS name of the load balancer. */
   readonly host: pulumi.Output<string>;
 
   constructor(resource: string, args: EksIngressArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -64,7 +64,10 @@ interface Scope extends EksIngressArgs {
 
 const labels = { "app.kubernetes.io/name": name, "app.kubernetes.io/managed-by": "orrery" };
 
-/** Reads what routing needs, writes the address into the status of Ingress objects, and nothing else. */
+/**
+ * Creates the controller's ServiceAccount, which can only read the objects needed for routing and update the status of
+ * Ingress objects.
+ */
 function createAccount({ resource, options }: Scope, namespace: pulumi.Output<string>): pulumi.Output<string> {
   const account = new k8s.core.v1.ServiceAccount(
     `${resource}-account`,
@@ -170,7 +173,8 @@ function createLoadBalancer(
         labels,
         annotations: {
           [annotation("type")]: "nlb",
-          [annotation("additional-resource-tags")]: tags.join(","), // the controller knows no default tags of Pulumi
+          // The cloud controller does not apply Pulumi's default tags.
+          [annotation("additional-resource-tags")]: tags.join(","),
         },
       },
       spec: {

@@ -16,7 +16,7 @@ export interface EksNetworkArgs extends Pick<AccountFacts, "zones"> {
   readonly region: string;
 }
 
-/** Tags by which controllers of load balancers choose subnets. */
+/** The tags that load balancer controllers use to select subnets. */
 const subnetTags = {
   public: { "kubernetes.io/role/elb": "1" },
   private: { "kubernetes.io/role/internal-elb": "1" },
@@ -24,11 +24,12 @@ const subnetTags = {
 } as const;
 
 /**
- * The network of a cluster: nodes in private subnets without public addresses, reaching out through one NAT gateway.
+ * The VPC of a cluster. Nodes run in private subnets without public addresses, and reach the internet through one NAT
+ * gateway.
  *
- * It creates: a VPC; a public subnet, a private one and one for the control plane per zone; an internet gateway, a NAT
- * gateway with its address, and two route tables. Cost: the NAT gateway and its address. One of it, not one per zone: a zone
- * that fails ends an experiment anyway.
+ * It creates: a VPC; a public, a private and a control plane subnet per zone; an internet gateway, a NAT gateway with
+ * its address, and two route tables. Cost: the NAT gateway and its address. All zones share one gateway, because a zone
+ * failure ends an experiment anyway.
  *
  * ```ts
  * const network = new EksNetwork("network", {region: "eu-west-1", zones: ["a", "b"]}, {provider: aws});
@@ -36,9 +37,9 @@ const subnetTags = {
  */
 export class EksNetwork extends pulumi.ComponentResource {
   readonly privateSubnets: readonly pulumi.Output<string>[];
-  /** Subnets of the control plane's interfaces alone, so that policies can tell the API server from pods. */
+  /** The subnets dedicated to the control plane, so that NetworkPolicies can distinguish the API server from pods. */
   readonly controlSubnets: readonly pulumi.Output<string>[];
-  /** Resources a node needs before it can reach anything. */
+  /** The routing resources that must exist before a node has network access. */
   readonly ready: readonly pulumi.Resource[];
 
   constructor(name: string, { region, zones }: EksNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -57,7 +58,7 @@ export class EksNetwork extends pulumi.ComponentResource {
       });
     const publicSubnets = subnets("public", (index) => `10.0.${index}.0/24`);
     const privateSubnets = subnets("private", (index) => `10.0.${64 + index * 32}.0/19`);
-    const controlSubnets = subnets("control", controlPlaneSubnet); // they need no way out
+    const controlSubnets = subnets("control", controlPlaneSubnet); // These subnets need no outbound route.
     const address = new Eip(`${name}-nat-address`, { domain: "vpc" }, { ...child, dependsOn: gateway });
     const [first] = publicSubnets;
     if (first === undefined) throw new Error("EksNetwork: no zones");

@@ -5,7 +5,10 @@ import type { TargetConnection } from "../components/cluster-target.ts";
 import type { TargetSettings } from "../targets/module.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 
-/** The cluster that settings lead to, and the kubeconfig kept for it; the user's own stays as it is. */
+/**
+ * The EKS cluster that the target settings select, and Orrery's kubeconfig for it. The user's kubeconfig is not
+ * modified.
+ */
 export interface EksPlace {
   readonly cluster: string;
   readonly region: string;
@@ -16,7 +19,10 @@ const kubeconfigSchema = z.looseObject({
   users: z.array(z.looseObject({ user: z.looseObject({ exec: z.looseObject({ env: z.unknown() }).optional() }) })),
 });
 
-/** A kubeconfig that asks the AWS command line for tokens as whoever uses it, not by the profile it was written with. */
+/**
+ * Removes the AWS profile from a kubeconfig, so that the AWS CLI issues tokens with the credentials of the current
+ * user.
+ */
 export function withoutProfile(text: string): string {
   const config = kubeconfigSchema.parse(parse(text));
   for (const { user } of config.users) delete user.exec?.env;

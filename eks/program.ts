@@ -11,7 +11,10 @@ import { PublishedImages, repositoryNames } from "./images.ts";
 import { EksNetwork } from "./network.ts";
 import { clusterSettingsSchema, tagsOf } from "./settings.ts";
 
-/** The Pulumi program of the cluster stack: one EKS cluster, by `orrery-eks:cluster` of the stack's configuration. */
+/**
+ * The Pulumi program of the cluster stack. It creates one EKS cluster from the `orrery-eks:cluster` configuration
+ * object.
+ */
 const parsed = clusterSettingsSchema.safeParse(new pulumi.Config("orrery-eks").requireObject("cluster"));
 if (!parsed.success) {
   const problems = parsed.error.issues.map((issue) => `orrery-eks:cluster.${issue.path.join(".")}: ${issue.message}`);
@@ -21,7 +24,7 @@ if (!parsed.success) {
 await pulumi.log.info(describeCost(parsed.data));
 const provider = new Provider("aws", {
   region: parsed.data.region as Region,
-  defaultTags: { tags: tagsOf(parsed.data) }, // on everything that can carry tags
+  defaultTags: { tags: tagsOf(parsed.data) }, // These tags apply to every resource that supports tags.
 });
 const { name, region, contexts: folder } = parsed.data;
 const contexts = folder === undefined ? [] : await readContexts(folder);
@@ -52,6 +55,6 @@ const published =
 
 export const kubeconfig = cluster.kubeconfig;
 export const ingress = cluster.ingress;
-/** References for --image, with the digests of what was pushed. */
+/** The references of the pushed images, including digests, for use with --image. */
 export const images = published?.references;
 export { repositories };

@@ -2,10 +2,13 @@ import { z } from "zod";
 
 const cidr = z.string().regex(/^\d+\.\d+\.\d+\.\d+\/\d+$/, "is not an address range, e.g. 203.0.113.0/24");
 
-/** Oldest Kubernetes 1.x in standard support, until 27 March 2027 (EKS User Guide, release calendar of October 2026). */
+/**
+ * The oldest Kubernetes minor version in standard support, until 27 March 2027 (EKS User Guide, release calendar of
+ * October 2026).
+ */
 const oldestStandardMinor = 35;
 
-/** Settings of an EKS cluster: the object `orrery-eks:cluster` of the stack's configuration. */
+/** The settings of an EKS cluster, which are the `orrery-eks:cluster` object in the stack configuration. */
 export const clusterSettingsSchema = z
   .strictObject({
     name: z
@@ -13,7 +16,9 @@ export const clusterSettingsSchema = z
       .regex(/^[a-z][a-z0-9-]{0,38}$/)
       .default("orrery"),
     region: z.string().regex(/^[a-z]{2}(-[a-z]+)+-\d$/),
-    /** Letters of the availability zones, at least two; by default the first two that the account has for EKS. */
+    /**
+     * The letters of at least two availability zones. The default is the first two that the account can use for EKS.
+     */
     zones: z
       .array(z.string().regex(/^[a-f]$/))
       .min(2)
@@ -22,30 +27,39 @@ export const clusterSettingsSchema = z
     kubernetes: z
       .string()
       .regex(/^1\.\d+$/)
-      .default(`1.${oldestStandardMinor}`), // EKS upgrades a cluster that has an earlier default by one version at a time
-    /** One architecture: types of Graviton processors (`m7g`) and others cannot be mixed. */
+      // A cluster created with an earlier default can only be upgraded one minor version at a time.
+      .default(`1.${oldestStandardMinor}`),
+    /**
+     * The EC2 instance types. They must share one architecture, so Graviton types (`m7g`) cannot be mixed with others.
+     */
     instanceTypes: z
       .array(z.string().regex(/^[a-z0-9-]+\.[a-z0-9]+$/))
       .min(1)
       .default(["m7i.xlarge"]),
     nodes: z.int().min(1).max(100).default(3),
-    /** GiB of each node's encrypted disk. */
+    /** The size of each node's encrypted disk, in GiB. */
     disk: z.int().min(20).max(1000).default(50),
-    /** Name of the person or team that answers for the cost; a tag on everything. */
+    /** The person or team responsible for the cost. Every resource is tagged with this value. */
     owner: z.string().min(1),
-    /** Planned lifetime, e.g. `8h`; a tag on everything, for whoever sweeps the account. */
+    /** The planned lifetime, such as `8h`. Every resource is tagged with this value to support account cleanup. */
     ttl: z.string().regex(/^\d+[hd]$/, "is not a time to live, e.g. 8h or 2d"),
-    /** Address ranges that may reach the API server, that of the machine which makes the cluster among them. */
+    /** The address ranges that may reach the API server. They must include the machine that creates the cluster. */
     apiAccess: z
       .array(cidr.refine((range) => !range.endsWith("/0"), "opens the API server to the whole internet"))
       .default([]),
-    /** The API server answers inside the VPC only: the cluster is made, and used, from a machine there. */
+    /**
+     * If true, the API server is reachable only inside the VPC, so the cluster must be created and used from a machine
+     * in the VPC.
+     */
     private: z.boolean().default(false),
-    /** Address ranges that may reach web apps, through an ingress controller; with none there is no such controller. */
+    /**
+     * The address ranges that may reach web apps through an ingress controller. If the list is empty, no controller is
+     * deployed.
+     */
     ingressAccess: z
       .array(cidr.refine((range) => !range.endsWith("/0"), "opens web apps to the whole internet"))
       .default([]),
-    /** Folder that `orrery images context` wrote; its images are built and pushed to the cluster's repositories. */
+    /** The folder that `orrery images context` wrote. Its images are built and pushed to the cluster's repositories. */
     contexts: z.string().min(1).optional(),
   })
   .refine(({ instanceTypes }) => new Set(instanceTypes.map(architectureOf)).size === 1, {
@@ -53,23 +67,24 @@ export const clusterSettingsSchema = z
     error: "mixes processor architectures",
   })
   .refine(({ apiAccess, private: isPrivate }) => isPrivate === (apiAccess.length === 0), {
-    path: ["apiAccess"], // what is made inside the cluster comes after what costs money
+    // Without this check, an unreachable API server would fail the deployment only after billable resources exist.
+    path: ["apiAccess"],
     error:
       "must list the address ranges that may reach the API server, e.g. 203.0.113.7/32; to allow none, set private and work inside the VPC",
   });
 
 export type ClusterSettings = z.output<typeof clusterSettingsSchema>;
 
-/** Architecture of an instance type: families of Graviton processors have a `g` after their generation. */
+/** Returns the architecture of an instance type. Graviton families have a `g` after the generation number. */
 export function architectureOf(instanceType: string): "amd64" | "arm64" {
   return /^(a1|[a-z]+\d+g)/.test(instanceType) ? "arm64" : "amd64";
 }
 
-/** Support that EKS gives a version of Kubernetes; the extended one costs more. */
+/** Returns the EKS support tier of a Kubernetes version. Extended support costs more. */
 export const supportOf = (kubernetes: string): "STANDARD" | "EXTENDED" =>
   Number(kubernetes.split(".")[1]) < oldestStandardMinor ? "EXTENDED" : "STANDARD";
 
-/** Tags of everything: who pays, until when, and what made it. */
+/** Returns the tags for every resource: the cluster name, the owner, the lifetime and the managing tool. */
 export function tagsOf({ name, owner, ttl }: ClusterSettings): Record<string, string> {
   return {
     "orrery.dev/cluster": name,

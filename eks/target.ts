@@ -15,17 +15,19 @@ const traits: TargetProgram["traits"] = (options): TargetTraits => ({
   ...traitsIn(options),
 });
 
-/** A cluster that the stack in this folder has made. */
+/** The Pulumi side of the `eks` target, for a cluster that the stack in this folder created. */
 export const eksProgram: TargetProgram = {
   traits,
   costPerHour: stackCost,
   create: async (settings, names) => {
     const { connection } = placeOf(settings);
     const provider = await keptProvider(connection, withoutProfile);
-    const { apiServerAddresses } = await import("../targets/api-server.ts"); // the Kubernetes client loads slowly
+    // The import is lazy because the Kubernetes client is slow to load.
+    const { apiServerAddresses } = await import("../targets/api-server.ts");
     return {
       ...traits(settings.options),
-      apiServerCidr: apiServerRange(await apiServerAddresses(connection)), // earlier clusters have it among the pods
+      // In clusters created by earlier Orrery versions, the API server shares subnets with the pods.
+      apiServerCidr: apiServerRange(await apiServerAddresses(connection)),
       provider,
       images: await requireImages({ takesImages: false }, settings, names),
     };

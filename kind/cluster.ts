@@ -11,23 +11,23 @@ import { explainDocker, nodeImages, nodeStates } from "./docker.ts";
 import type { KindOptions } from "./options.ts";
 import { kindConfig, kindKubeconfig } from "./paths.ts";
 
-/** Inputs for work on a cluster. */
+/** The dependencies of operations on a kind cluster. */
 export interface KindContext {
   readonly home: OrreryHome;
-  /** Absolute path of the kind program. */
+  /** The absolute path of the kind executable. */
   readonly kind: string;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** State of a cluster. */
+/** The state of a kind cluster. */
 export type KindState =
   | { readonly state: "absent" }
   | { readonly state: "running"; readonly nodes: readonly string[] }
-  /** Some node does not run; `detail` names each with its state. */
+  /** At least one node is not running. `detail` lists every node with its state. */
   | { readonly state: "broken"; readonly detail: string };
 
-/** The cluster as Docker has it now. */
+/** Returns the current state of the cluster's Docker containers. */
 export async function kindState(cluster: string, options: ExecOptions = {}): Promise<KindState> {
   const states = await nodeStates(cluster, options);
   if (states.size === 0) return { state: "absent" };
@@ -37,9 +37,9 @@ export async function kindState(cluster: string, options: ExecOptions = {}): Pro
 }
 
 /**
- * Makes the cluster. What a failed or interrupted attempt has made is deleted again.
+ * Creates the cluster. A failed or interrupted attempt is cleaned up.
  *
- * @throws EnvironmentError with kind's own message and what to do
+ * @throws EnvironmentError with kind's error message and a suggested fix
  */
 export async function createCluster(context: KindContext, options: KindOptions): Promise<void> {
   const { cluster, nodes } = options;
@@ -61,7 +61,7 @@ export async function createCluster(context: KindContext, options: KindOptions):
   });
 }
 
-/** kind would pull the image too, without a word of how it goes. */
+/** Pulls the node image in advance, because kind would pull it without reporting progress. */
 async function pullNodeImage(context: KindContext, reference: string): Promise<void> {
   const problem = await ensureImage(reference, context);
   if (problem === undefined) return;
@@ -71,10 +71,15 @@ async function pullNodeImage(context: KindContext, reference: string): Promise<v
 const reachable =
   "Let Docker reach the registry, name another image (--target-option node-image=<reference>), or use --target local.";
 
-/** kind's message when it has made nothing because the cluster is somebody else's. */
+/**
+ * Matches kind's error for a cluster that already exists. kind has then created nothing, so the cluster must not be
+ * cleaned up.
+ */
 const alreadyExists = /node\(s\) already exist/;
 
-/** Takes away what a failed attempt has made. That it cannot is told beside the reason of the failure, not instead of it. */
+/**
+ * Deletes a partially created cluster. A cleanup failure is only logged, so that it does not hide the original error.
+ */
 async function cleanUp(context: KindContext, cluster: string): Promise<void> {
   await deleteCluster({ ...context, signal: undefined }, cluster).catch((error: unknown) => {
     context.progress.note(
@@ -83,7 +88,7 @@ async function cleanUp(context: KindContext, cluster: string): Promise<void> {
   });
 }
 
-/** Deletes the cluster and its kubeconfig; harmless when there is none. */
+/** Deletes the cluster and its kubeconfig. Does nothing if the cluster does not exist. */
 export async function deleteCluster(context: KindContext, cluster: string): Promise<void> {
   const kubeconfig = kindKubeconfig(context.home, cluster);
   const args = ["delete", "cluster", "--name", cluster, "--kubeconfig", kubeconfig];
@@ -100,9 +105,9 @@ export async function exportKubeconfig(context: KindContext, cluster: string): P
 }
 
 /**
- * Loads the images some node lacks.
+ * Loads the images that are missing from at least one node.
  *
- * @throws EnvironmentError naming the archive
+ * @throws EnvironmentError naming the archive that could not be loaded
  */
 export async function loadImages(
   context: KindContext,
@@ -119,7 +124,11 @@ export async function loadImages(
   }
 }
 
-/** @param failure What to say where kind fails, before its own message */
+/**
+ * Runs kind and throws if it fails.
+ *
+ * @param failure The text that precedes kind's message in the error
+ */
 async function kind(
   context: KindContext,
   args: readonly string[],
@@ -131,7 +140,10 @@ async function kind(
   if (result.code !== 0) throw explainKind(failure, kindMessage(`${result.stdout}\n${result.stderr}`));
 }
 
-/** kind's own account of a failure, and the last line of the command it ran instead of that command. */
+/**
+ * Extracts the error message from kind's output. A quoted subcommand is replaced with the last line of that
+ * subcommand's output.
+ */
 function kindMessage(output: string): string {
   const [told = ""] = /(?<=^ERROR: ).*/m.exec(output) ?? output.trim().split("\n").slice(-1);
   const printed = /^Command Output: ([\s\S]*?)(?:\n\nStack Trace:|$(?![\s\S]))/m

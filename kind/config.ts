@@ -1,7 +1,10 @@
 import { z } from "zod";
 import type { KindOptions } from "./options.ts";
 
-/** The cluster in kind's own words (`kind.x-k8s.io/v1alpha4`); JSON of it is YAML that kind reads. */
+/**
+ * Returns the kind configuration (`kind.x-k8s.io/v1alpha4`) of the cluster. It can be written as JSON, which is valid
+ * YAML.
+ */
 export function clusterConfig(options: KindOptions): object {
   const image = options["node-image"];
   const ports = [
@@ -32,7 +35,7 @@ const nodeSchema = z.object({
 });
 const madeSchema = z.object({ nodes: z.tuple([nodeSchema], nodeSchema) });
 
-/** The options that a {@link clusterConfig} was made from, as `--target-option` says them. */
+/** Recovers the options from a {@link clusterConfig} result, as `--target-option` strings. */
 export function optionsIn(config: unknown): Readonly<Record<string, string>> {
   const { nodes } = madeSchema.parse(config);
   const [{ image, extraPortMappings }] = nodes;

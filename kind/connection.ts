@@ -20,7 +20,10 @@ import { kindPreflight } from "./doctor.ts";
 import { choosesItself, type KindOptions, kindOptions, kindOptionsOf } from "./options.ts";
 import { connectionOf, kindConfig } from "./paths.ts";
 
-/** A cluster of the user's Docker: made by kind when it is not there, the experiment's images built and loaded. */
+/**
+ * The CLI side of the `kind` target. It creates the cluster in the user's Docker if necessary, and builds and loads the
+ * experiment's images.
+ */
 export const kindModule: TargetModule = {
   takesImages: true,
   options: kindOptions,
@@ -55,7 +58,7 @@ export const kindModule: TargetModule = {
     const built = await bringImages(context, options.cluster, build);
     if (hasPages) {
       const images = await requireImages(kindModule, settings, ["ingress"], context.home);
-      // kind can map the ports of the node with this label to this machine.
+      // The node with this label is the one whose ports kind can map to the host.
       await ensureIngress(config, { image: images("ingress"), nodeSelector: { "ingress-ready": "true" } }, context);
     }
     const tools = [...entries, ...built.tools].map((entry) => [entry.name, `${entry.version} (${entry.source})`]);
@@ -82,7 +85,7 @@ export const kindModule: TargetModule = {
   preflight: kindPreflight,
 };
 
-/** kind itself, found or made. */
+/** Finds or installs the kind executable, and returns the context for running it. */
 export async function kindContext({
   progress,
   signal,
@@ -115,18 +118,23 @@ async function runningCluster(
   }
 }
 
-/** The options a cluster was made with; none are known of one that was not made from this home. */
+/**
+ * Returns the options that a cluster was created with. The result is empty if it was not created from this Orrery home.
+ */
 async function madeWith(home: OrreryHome, cluster: string): Promise<Readonly<Record<string, string>>> {
   const config = await ifMissing(readFile(kindConfig(home, cluster), "utf8"), undefined);
   return config === undefined ? {} : optionsIn(JSON.parse(config));
 }
 
-/** The network plugin of official node images does, since kind 0.24. */
+/**
+ * Returns true if the cluster uses an official node image, whose network plugin enforces NetworkPolicies since kind
+ * 0.24.
+ */
 async function enforcesPolicies(home: OrreryHome, cluster: string): Promise<boolean> {
   return /^(docker\.io\/)?kindest\/node:/.test((await madeWith(home, cluster))["node-image"] ?? "");
 }
 
-/** A cluster cannot be given other nodes or ports. */
+/** Checks that an existing cluster matches the requested options, because its nodes and ports cannot be changed. */
 async function requireAsked(home: OrreryHome, cluster: string, given: TargetSettings["options"]): Promise<void> {
   const made = await madeWith(home, cluster);
   const { "node-image": image = "auto", ...others } = given;

@@ -2,7 +2,7 @@ import { EnvironmentError } from "../schema/errors.ts";
 import { docker, engineProblem, lastLine } from "../toolchain/docker-engine.ts";
 import type { ExecOptions } from "../toolchain/exec.ts";
 
-/** State of each node of a kind cluster by the node's name, e.g. `running` or `exited`. */
+/** Returns the container state of each node in a kind cluster, such as `running` or `exited`, by node name. */
 export async function nodeStates(cluster: string, options: ExecOptions = {}): Promise<Map<string, string>> {
   const filter = `label=io.x-k8s.kind.cluster=${cluster}`;
   const result = await docker(["ps", "--all", "--filter", filter, "--format", "{{.Names}} {{.State}}"], options);
@@ -11,7 +11,7 @@ export async function nodeStates(cluster: string, options: ExecOptions = {}): Pr
   return new Map(lines.map((line) => line.split(" ", 2) as [string, string]));
 }
 
-/** References of the images in a node. */
+/** Returns the references of the images on a node. */
 export async function nodeImages(node: string, options: ExecOptions = {}): Promise<Set<string>> {
   const args = ["exec", "--privileged", node, "ctr", "--namespace", "k8s.io", "images", "list", "--quiet"];
   const result = await docker(args, options);
@@ -19,7 +19,7 @@ export async function nodeImages(node: string, options: ExecOptions = {}): Promi
   return new Set(result.stdout.split("\n").filter((line) => line !== ""));
 }
 
-/** Turns Docker's message about a failure into an error that says what to do. */
+/** Converts a Docker failure message to an error with a suggested fix. */
 export function explainDocker(what: string, message: string): EnvironmentError {
   if (/no space left on device/i.test(message)) {
     return new EnvironmentError(

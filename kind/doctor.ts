@@ -8,11 +8,12 @@ import { kindOptionsOf } from "./options.ts";
 
 const gib = 1024 ** 3;
 
-/** Lists what this machine has and lacks for a kind cluster; changes nothing. */
+/** Checks that this machine can run a kind cluster. Changes nothing. */
 export async function kindPreflight(settings: TargetSettings): Promise<readonly Check[]> {
   const { cluster, nodes, "node-image": image } = kindOptionsOf(settings);
   const checks = await doctor(OrreryHome.fromEnvironment(), { target: "context", byDocker: true, tools: ["kind"] });
-  if (process.platform === "linux" && nodes > 1) checks.push(await inotifyCheck()); // the usual limits are tight for several
+  // The default inotify limits are often too low for several nodes.
+  if (process.platform === "linux" && nodes > 1) checks.push(await inotifyCheck());
   const docker = await attempt("docker", "a running Docker Engine", async () => (await dockerEngine()).version);
   if (docker.status === "fail") return [...checks, docker];
   return [

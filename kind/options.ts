@@ -3,10 +3,13 @@ import type { TargetSettings } from "../targets/module.ts";
 import { numberOption } from "../targets/options.ts";
 import { kindNodeImage } from "../toolchain/versions.ts";
 
-/** True for words that leave the node image to Orrery. Versions up to December 2026 could also build one: `built`. */
+/**
+ * Returns true if a `node-image` value selects the default image. `built` is a legacy value from versions up to
+ * December 2026, which could build the image.
+ */
 export const choosesItself = (image: string): boolean => image === "auto" || image === "built";
 
-/** Values of `--target-option` for kind. */
+/** The `--target-option` values for kind. */
 export const kindOptions = z.strictObject({
   cluster: z
     .string()
@@ -26,5 +29,5 @@ export const kindOptions = z.strictObject({
 
 export type KindOptions = z.output<typeof kindOptions>;
 
-/** The options of checked settings. */
+/** Returns the kind options of validated target settings. */
 export const kindOptionsOf = ({ options }: TargetSettings): KindOptions => kindOptions.parse(options);

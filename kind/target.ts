@@ -11,11 +11,12 @@ const traits: TargetTraits = {
   ingressClass,
   storageClass: "standard",
   serviceCidr: "10.96.0.0/16",
-  apiServerCidr: "0.0.0.0/0", // Docker picks the nodes' network; the ports in the policies still hold
+  // Docker chooses the node network, so the range is unknown. NetworkPolicies still restrict the ports.
+  apiServerCidr: "0.0.0.0/0",
   pullsImages: true,
 };
 
-/** A cluster of the user's Docker, made by kind. */
+/** The Pulumi side of the `kind` target, for a cluster in the user's Docker. */
 export const kindProgram: TargetProgram = {
   traits: () => traits,
   hasFolderVolumes: true,

@@ -20,10 +20,13 @@ import { clusterTools, imageTools, pulumiTools, resolveTools, startTools, type T
 import { type ClusterInfo, clusterStatus, clusterUp, imagesIn, importImages, patientStatus } from "./cluster/index.ts";
 import { requireCapableMachine, requireNamespaces } from "./cluster/requirements.ts";
 
-/** Commands that only look for the cluster wait for its answer this long. */
+/** How long commands that only locate the cluster wait for it to respond, in milliseconds. */
 const findMs = 60_000;
 
-/** The embedded cluster: started when it does not run, its images built or pulled on the host and brought in. */
+/**
+ * The CLI side of the `local` target. It starts the embedded cluster if necessary, and imports images that are built or
+ * pulled on the host.
+ */
 export const localModule: TargetModule = {
   takesImages: true,
   options: z.strictObject({}),
@@ -37,7 +40,7 @@ export const localModule: TargetModule = {
   prepare: async (settings, { experiment, images: names, hasPages }, options) => {
     const home = OrreryHome.fromEnvironment();
     const { build, pull } = await planImages(settings, names, options.progress);
-    // Problems are found before minutes of building.
+    // These checks run first, so that problems are reported before minutes of building.
     const own = (await buildsItself(home, build)) ? build : [];
     await requireCapableMachine((await clusterStatus(home)).state === "running");
     const { cluster, tools } = await bringUp(home, build, own, options);
@@ -66,9 +69,10 @@ export const localModule: TargetModule = {
 };
 
 /**
- * Makes everything that the first run on a machine lacks, and starts the cluster as soon as its own programs are there.
+ * Installs missing tools and builds missing images in parallel, and starts the cluster as soon as its tools are
+ * available.
  *
- * @param own Those of the images that this machine's compilers build; Docker builds the others
+ * @param hostBuilt The images to build with the host's compilers. Docker builds the others.
  */
 async function bringUp(
   home: OrreryHome,
@@ -85,7 +89,7 @@ async function bringUp(
       if (!hasRoomForTwoCompilers()) await tools([...needed, ...plugin]);
       await compileAhead(home, own, { ...options, signal });
     });
-    // The cluster starts with this image; the others would be in its way.
+    // The cluster needs the pause image to start, so it is built before the other images.
     const pause = start(
       async (signal) => await buildImages(home, await tools(imageTools), ["pause"], { ...options, signal }),
     );
@@ -117,7 +121,7 @@ const connectionOf = (cluster: ClusterInfo): TargetConnection => ({
   context: cluster.context,
 });
 
-/** Has the cluster serve Ingress objects if it has any, or will have. */
+/** Deploys the ingress controller if the cluster has Ingress objects or is about to get some. */
 export async function serveIngresses(
   cluster: ClusterInfo,
   settings: TargetSettings,
@@ -134,7 +138,10 @@ export async function serveIngresses(
   await ensureIngressIfUsed(kubeConfigOf(connectionOf(cluster)), bringImage, options, areComing);
 }
 
-/** Pulls what the cluster lacks, which reaches no registry itself. Where a registry refuses, the image is built here. */
+/**
+ * Pulls missing images on the host and imports them, because the cluster cannot reach a registry. If a pull fails,
+ * builds the fallback image if there is one.
+ */
 async function bringPulled(home: OrreryHome, images: readonly PulledImage[], options: Preparing): Promise<void> {
   const buildah = (await resolveTools(home, ["buildah"], options)).path("buildah");
   const present = await imagesIn(home, options.signal);

@@ -20,13 +20,13 @@ const traits: TargetTraits = {
   pullsImages: false,
 };
 
-/** The embedded cluster of this machine as a place to deploy. */
+/** The Pulumi side of the `local` target, for this machine's embedded cluster. */
 export const localProgram: TargetProgram = {
   traits: () => traits,
   create: async (settings, images): Promise<ClusterTarget> => {
     const home = OrreryHome.fromEnvironment();
     const cluster = await patientStatus(home);
-    // A preview changes nothing, so it can also show what becomes of the cluster that an earlier version has started.
+    // A preview changes nothing, so it is also allowed on a cluster that an earlier Orrery version started.
     if (cluster.state !== "running" && !(cluster.state === "outdated" && pulumi.runtime.isDryRun())) {
       throw new EnvironmentError(
         `The local cluster ${cluster.name} of ${home.root} is ${cluster.state}.`,

@@ -8,7 +8,10 @@ const missing = explainMissing("minikube is not on PATH.", "Install it: https://
 const minikube = async (args: readonly string[], options: ExecOptions): Promise<ExecResult> =>
   await exec((await findMinikube()) ?? "minikube", args, options).catch(missing);
 
-/** Addons every cluster of ours has: web apps through Ingress, volumes, and a default StorageClass for them. */
+/**
+ * The addons that Orrery enables in every cluster: Ingress for web apps, a volume provisioner, and a default
+ * StorageClass.
+ */
 export const addons = ["ingress", "storage-provisioner", "default-storageclass"] as const;
 
 const profileSchema = z
@@ -29,8 +32,11 @@ const profileSchema = z
   .transform(({ Name, Status, Config }) => ({
     name: Name,
     driver: Config?.Driver ?? "",
-    running: Status === "Running" || Status === "OK", // the word changed in v1.33
-    /** Options it was made with, as `--target-option` writes them; sizes in megabytes. What an answer leaves out is not known. */
+    running: Status === "Running" || Status === "OK", // The status name changed in v1.33.
+    /**
+     * The options that the profile was created with, as `--target-option` strings with sizes in megabytes. Values that
+     * minikube does not report are omitted.
+     */
     made: textsOf({
       cpus: Config?.CPUs,
       memory: Config?.Memory && `${Config.Memory}mb`,
@@ -43,19 +49,24 @@ const profileSchema = z
 const textsOf = (values: Readonly<Record<string, string | number | undefined>>): Record<string, string> =>
   Object.fromEntries(Object.entries(values).flatMap(([key, value]) => (value ? [[key, String(value)]] : [])));
 
-/** A profile as `minikube profile list` tells it; it is not valid when its files are damaged. */
+/** A profile as reported by `minikube profile list`. `valid` is false if its files are damaged. */
 export type Profile = z.output<typeof profileSchema> & { readonly valid: boolean };
 
 const profilesSchema = z.object({
   valid: z.array(profileSchema).nullish(),
   invalid: z.array(profileSchema).nullish(),
 });
-const addonsSchema = z.record(z.string(), z.object({ Status: z.string().optional() })); // none without a profile
+// `Status` is absent if there is no profile.
+const addonsSchema = z.record(z.string(), z.object({ Status: z.string().optional() }));
 const imagesSchema = z.array(z.object({ repoTags: z.array(z.string()).nullish() })).nullable();
-/** A line of `--output=json`: a CloudEvent, in kubernetes/minikube pkg/minikube/out/register. */
+/** One line of `--output=json`, which is a CloudEvent (see pkg/minikube/out/register in kubernetes/minikube). */
 const eventSchema = z.object({ type: z.string(), data: z.record(z.string(), z.string()) });
 
-/** @throws EnvironmentError when minikube is missing */
+/**
+ * Returns the minikube version.
+ *
+ * @throws EnvironmentError if minikube is not installed
+ */
 export async function version(): Promise<string> {
   const text = await succeed(["version", "--output=json"]);
   return parse(z.object({ minikubeVersion: z.string() }), text, "version").minikubeVersion;
@@ -70,7 +81,10 @@ export async function profiles(signal?: AbortSignal): Promise<Profile[]> {
   ];
 }
 
-/** minikube could not start a cluster: its words, and the ids of kubernetes/minikube pkg/minikube/reason. */
+/**
+ * Thrown if minikube cannot start a cluster. It carries minikube's message and reason IDs (see pkg/minikube/reason in
+ * kubernetes/minikube).
+ */
 export class StartFailure extends Error {
   readonly ids: readonly string[];
   constructor(ids: readonly string[], message: string) {
@@ -81,10 +95,10 @@ export class StartFailure extends Error {
 }
 
 /**
- * Makes or starts the cluster of a profile.
+ * Creates or starts the cluster of a profile.
  *
- * @param onStep told what minikube is at
- * @throws StartFailure
+ * @param onStep Called with the description of each startup step
+ * @throws StartFailure if minikube fails
  */
 export async function start(
   options: MinikubeOptions,
@@ -96,7 +110,8 @@ export async function start(
   const onLine = (line: string) => {
     const event = readEvent(line);
     if (event?.type.endsWith(".step") && event.data.message) onStep(event.data.message.trim());
-    // Errors without an exit code are hints and boxes around them. With --force, minikube goes on after a reason.
+    // Error events without an exit code are only hints and decoration. With --force, minikube continues after an error,
+    // so there may be several.
     if (event?.type.endsWith(".error") && event.data.exitcode) reasons.push(event.data);
   };
   const result = await minikube(startArgs(options, isNew), { signal, onLine });
@@ -108,13 +123,13 @@ export async function start(
   );
 }
 
-/** Command line of `minikube start` for some options. */
+/** Returns the arguments of `minikube start` for these options. */
 export function startArgs(options: MinikubeOptions, isNew: boolean): string[] {
   return [
     "start",
     `--profile=${options.profile}`,
     "--driver=docker",
-    ...(process.getuid?.() === 0 ? ["--force"] : []), // without it, minikube refuses that driver to root
+    ...(process.getuid?.() === 0 ? ["--force"] : []), // Without --force, minikube rejects the Docker driver for root.
     // The default runtime, Docker Engine, does not report resized containers. An existing profile cannot change its runtime.
     ...(isNew ? ["--container-runtime=containerd"] : []),
     "--output=json",
@@ -136,7 +151,7 @@ export async function deleteProfile(profile: string): Promise<void> {
   await succeed(["delete", `--profile=${profile}`]);
 }
 
-/** Names of the addons that are switched on. */
+/** Returns the names of the enabled addons. */
 export async function enabledAddons(profile: string): Promise<string[]> {
   const text = await succeed(["addons", "list", "--output=json", `--profile=${profile}`]);
   const all = Object.entries(parse(addonsSchema, text, "addons list"));
@@ -147,7 +162,7 @@ export async function enableAddon(profile: string, addon: string, signal?: Abort
   await succeed(["addons", "enable", addon, `--profile=${profile}`], signal);
 }
 
-/** References of the images on the cluster's nodes. */
+/** Returns the references of the images on the cluster's nodes. */
 export async function images(profile: string): Promise<Set<string>> {
   const text = await succeed(["image", "ls", "--format=json", `--profile=${profile}`]);
   return new Set((parse(imagesSchema, text, "image ls") ?? []).flatMap((image) => image.repoTags ?? []));
@@ -163,7 +178,7 @@ async function succeed(args: readonly string[], signal?: AbortSignal): Promise<s
   return result.stdout;
 }
 
-/** Begins the reason of a failure; a box with hints may follow it. */
+/** Matches the prefix of a failure reason in minikube's output. A box with hints may follow the reason. */
 const exiting = /Exiting due to \w+: /;
 
 function failed(args: readonly string[], result: ExecResult): EnvironmentError {

@@ -17,7 +17,10 @@ import { loadImages } from "./images.ts";
 import { inMegabytes, type MinikubeOptions, megabytes, minikubeOptions, minikubeOptionsOf } from "./options.ts";
 import { ensureMinikube, findMinikube } from "./program.ts";
 
-/** A minikube profile on Docker: made or started when needed, images built here and loaded. */
+/**
+ * The CLI side of the `minikube` target. It creates or starts a profile with the Docker driver, and loads locally built
+ * images into it.
+ */
 export const minikubeModule: TargetModule = {
   takesImages: true,
   options: minikubeOptions,
@@ -71,7 +74,10 @@ const connectionOf = (profile: string): TargetConnection => ({
   context: profile,
 });
 
-/** By the network plugin's DaemonSet. kindnet, minikube's own choice in many cases, enforces policies since August 2024. */
+/**
+ * Returns true if the network plugin's DaemonSet image enforces NetworkPolicies. kindnet, often minikube's default, has
+ * done so since August 2024.
+ */
 async function enforcesPolicies(config: KubeConfig): Promise<boolean> {
   const api = config.makeApiClient(AppsV1Api);
   const { items } = await answered(config, () => api.listNamespacedDaemonSet({ namespace: "kube-system" }));
@@ -123,7 +129,7 @@ async function ensureCluster(
   await startCluster(options, existing === undefined, preparing);
 }
 
-/** minikube would refuse as well, but late, and for memory only. */
+/** Checks that Docker has enough memory and CPUs for a node. minikube itself checks later, and only for memory. */
 function requireRoom(options: MinikubeOptions, engine: DockerEngine): void {
   const have = Math.floor(engine.memory / 2 ** 20);
   if (megabytes(options.memory) > have) {
@@ -140,7 +146,7 @@ function requireRoom(options: MinikubeOptions, engine: DockerEngine): void {
   }
 }
 
-/** A cluster that could not be made is taken away again; one that was there before is left as it is. */
+/** Creates or starts the cluster. On failure, a new cluster is deleted and an existing cluster is kept. */
 async function startCluster(options: MinikubeOptions, isNew: boolean, preparing: Preparing): Promise<void> {
   const task = `${isNew ? "create" : "start"} the minikube cluster ${options.profile}`;
   const { progress, signal } = preparing;
@@ -159,12 +165,14 @@ async function startCluster(options: MinikubeOptions, isNew: boolean, preparing:
   });
 }
 
-/** Removes a failed attempt. When that fails too, it is told beside the reason of the failure, not instead of it. */
+/**
+ * Deletes a partially created profile. A cleanup failure is only logged, so that it does not hide the original error.
+ */
 async function cleanUp(profile: string, progress: Progress): Promise<void> {
   await minikube.deleteProfile(profile).catch((error: unknown) => progress.note(messageOf(error)));
 }
 
-/** Remedies for the reasons of kubernetes/minikube pkg/minikube/reason. */
+/** Suggested fixes by minikube reason ID (see pkg/minikube/reason in kubernetes/minikube). */
 const remedies: Readonly<Record<string, string>> = {
   PROVIDER_DOCKER_NOT_RUNNING: "Start Docker: systemctl start docker, or Docker Desktop.",
   RSRC_DOCKER_STORAGE: "Free some disk space: docker system prune, or give Docker Desktop a larger disk image.",

@@ -8,7 +8,7 @@ import * as minikube from "./cli.ts";
 import { type MinikubeOptions, megabytes, minikubeOptionsOf } from "./options.ts";
 import { findMinikube } from "./program.ts";
 
-/** minikube, Docker, whether its cluster would fit, and the state of its profile. */
+/** Checks minikube, Docker and its capacity, and the state of the profile. */
 export async function minikubePreflight(settings: TargetSettings): Promise<readonly Check[]> {
   const machine = await doctor(OrreryHome.fromEnvironment(), { target: "context", byDocker: true });
   const { profile, ...options } = minikubeOptionsOf(settings);
@@ -36,7 +36,7 @@ export async function minikubePreflight(settings: TargetSettings): Promise<reado
   ];
 }
 
-/** minikube gives users who are not root access to volumes on the first node only. */
+/** Rejects multi-node clusters, because minikube's volumes are writable by non-root users only on the first node. */
 export function requireOneNode({ nodes }: Pick<MinikubeOptions, "nodes">): void {
   if (nodes === 1) return;
   throw new EnvironmentError(

@@ -4,7 +4,10 @@ import type { Preparing } from "../targets/module.ts";
 import { runTask } from "../toolchain/progress.ts";
 import * as minikube from "./cli.ts";
 
-/** `minikube image load` has ended well without loading; so the list is read again. */
+/**
+ * Loads missing images into minikube and verifies the result, because `minikube image load` can succeed without loading
+ * an image.
+ */
 export async function loadImages(profile: string, built: readonly ImageArchive[], preparing: Preparing): Promise<void> {
   if (built.length === 0) return;
   const { progress, signal } = preparing;

@@ -4,7 +4,7 @@ import { numberOption } from "../targets/options.ts";
 
 const size = /^[1-9]\d*(m|mb|g|gb)$/;
 
-/** Values of `--target-option` for minikube. The sizes are those kaleido's Quorum network was run with. */
+/** The `--target-option` values for minikube. The default sizes are those that Kaleido used for its Quorum network. */
 export const minikubeOptions = z.strictObject({
   profile: z
     .string()
@@ -41,18 +41,21 @@ export const minikubeOptions = z.strictObject({
 
 export type MinikubeOptions = z.output<typeof minikubeOptions>;
 
-/** The options of checked settings. `--context` names the profile too, since minikube calls the two the same. */
+/**
+ * Returns the minikube options of validated target settings. `--context` also selects the profile, because minikube
+ * gives both the same name.
+ */
 export function minikubeOptionsOf({ options, context }: TargetSettings): MinikubeOptions {
   const read = minikubeOptions.parse(options);
   return { ...read, profile: context || read.profile };
 }
 
-/** Megabytes of `4096mb` or `4g`, as minikube counts: 1 g is 1024 m. */
+/** Converts a size such as `4096mb` or `4g` to megabytes. As in minikube, 1g is 1024m. */
 export function megabytes(text: string): number {
   return Number.parseInt(text, 10) * (/gb?$/.test(text) ? 1024 : 1);
 }
 
-/** Options with their sizes as minikube tells them. */
+/** Converts the size options to megabytes, the unit that minikube reports. */
 export function inMegabytes(options: TargetSettings["options"]): TargetSettings["options"] {
   const sizes = ["memory", "disk"].flatMap((key) =>
     options[key] === undefined ? [] : [[key, `${megabytes(options[key])}mb`]],

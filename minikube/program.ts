@@ -3,7 +3,10 @@ import { isExecutable } from "../toolchain/find-program.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { locateTool, type ResolveOptions, resolveTools } from "../toolchain/toolchain.ts";
 
-/** The user's own minikube, in whatever version, or else the one that was brought along; undefined when neither is there. */
+/**
+ * Returns the path of minikube on PATH, in any version, or else of the copy that Orrery installed. Returns undefined if
+ * neither exists.
+ */
 export async function findMinikube(): Promise<string | undefined> {
   for (const folder of (process.env.PATH ?? "").split(delimiter).filter(Boolean)) {
     const program = join(folder, "minikube");
@@ -13,7 +16,7 @@ export async function findMinikube(): Promise<string | undefined> {
   return brought?.programs.minikube;
 }
 
-/** Brings minikube where the user has none. */
+/** Installs minikube into the cache if it cannot be found. */
 export async function ensureMinikube(options: Pick<ResolveOptions, "progress" | "signal">): Promise<void> {
   if ((await findMinikube()) === undefined) await resolveTools(OrreryHome.fromEnvironment(), ["minikube"], options);
 }

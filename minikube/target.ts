@@ -7,11 +7,12 @@ const traits: TargetTraits = {
   ingressClass: "nginx",
   storageClass: "standard",
   serviceCidr: "10.96.0.0/12",
-  apiServerCidr: "0.0.0.0/0", // Docker chooses the nodes' network; the ports in the policies still hold
+  // Docker chooses the node network, so the range is unknown. NetworkPolicies still restrict the ports.
+  apiServerCidr: "0.0.0.0/0",
   pullsImages: true,
 };
 
-/** A minikube profile, whose name is its kubeconfig context. */
+/** The Pulumi side of the `minikube` target. The profile name is also the kubeconfig context. */
 export const minikubeProgram: TargetProgram = {
   traits: () => traits,
   hasFolderVolumes: true,

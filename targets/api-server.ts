@@ -3,16 +3,17 @@ import type { ClusterTarget, TargetConnection } from "../components/cluster-targ
 import { answered, kubeConfigOf } from "./kube-client.ts";
 
 /**
- * The port on which the API server itself listens, behind its Service: some network plugins ask NetworkPolicies for that.
+ * Returns the API server's endpoint port behind its Service. Some network plugins match NetworkPolicies against that
+ * port.
  *
- * @returns nothing where this user may not read it
+ * @returns an empty object if this user cannot read the endpoints
  */
 export async function apiServerPort(connection: TargetConnection): Promise<Pick<ClusterTarget, "apiServerPort">> {
   const port = (await endpoints(connection))?.ports?.[0]?.port;
   return port === undefined ? {} : { apiServerPort: port };
 }
 
-/** Addresses of the API server itself, behind its Service; none where this user may not read them. */
+/** Returns the API server's endpoint addresses behind its Service, or an empty list if this user cannot read them. */
 export async function apiServerAddresses(connection: TargetConnection): Promise<readonly string[]> {
   return (await endpoints(connection))?.endpoints?.flatMap(({ addresses }) => addresses) ?? [];
 }

@@ -1,10 +1,13 @@
 import { EnvironmentError } from "../schema/errors.ts";
 import type { Check } from "../toolchain/doctor.ts";
 
-/** Result of a check: the finding, and a remedy where it is not enough. */
+/** The result of a probe: a description if it passed, or a description and a suggested fix if it failed. */
 type Looked = string | { readonly found: string; readonly fix: string };
 
-/** One check by trying; an EnvironmentError is a failed check, anything else is thrown. */
+/**
+ * Runs a probe and returns its result as a check. An EnvironmentError becomes a failed check, and any other error is
+ * rethrown.
+ */
 export async function attempt(name: string, needed: string, look: () => Promise<Looked>): Promise<Check> {
   try {
     const looked = await look();

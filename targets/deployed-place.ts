@@ -10,31 +10,34 @@ import { OrreryHome } from "../toolchain/home.ts";
 import { answered, coreApi, kubeConfigOf, namespaceUid, readKubeconfig } from "./kube-client.ts";
 import { isKubeconfigText } from "./kubeconfig.ts";
 
-/** The way to a cluster: a kubeconfig file and a context in it. */
+/** A kubeconfig and a context in it, which together select a cluster. */
 export type Access = Pick<TargetConnection, "kubeconfig" | "context">;
 
-/** The place where a stack was deployed, by its state. */
+/** The cluster and namespace to which a stack was deployed, according to its Pulumi state. */
 export interface DeployedPlace {
   readonly stack: string;
   readonly namespace: { readonly name: string; readonly uid: string };
   readonly access: Access;
 }
 
-/** True where Pulumi's provider sees the same cluster: by one path, or by settings that are kept as text. */
+/**
+ * Returns true if Pulumi's provider treats both as the same cluster. The contexts must match, and so must the
+ * kubeconfig paths or the inline cluster settings.
+ */
 export const isSameAccess = (one: Access, other: Access): boolean =>
   one.context === other.context &&
   (one.kubeconfig === other.kubeconfig ||
     (isKubeconfigText(one.kubeconfig) && isDeepStrictEqual(clusterIn(one), clusterIn(other))));
 
 /**
- * Tells whether a stack was deployed to another cluster than the chosen one, and is gone from there: Orrery has deleted
- * that cluster, or it has no such namespace any more.
+ * Returns true if a stack was deployed to a cluster other than the chosen one and no longer exists there, because
+ * Orrery deleted that cluster or the namespace is gone.
  *
- * Pulumi takes a stack to another cluster by making everything anew there, and then deletes what it has on the first one,
- * with all data.
+ * Pulumi moves a stack by recreating everything on the new cluster and then deleting the old resources, including all
+ * data.
  *
- * @throws InputError when the other cluster still has what the stack deployed
- * @throws EnvironmentError when it does not answer
+ * @throws InputError if the stack is still deployed on the other cluster
+ * @throws EnvironmentError if the other cluster does not respond
  */
 export async function isPlaceLost({ stack, namespace, access }: DeployedPlace, chosen: Access): Promise<boolean> {
   if (isSameAccess(access, chosen)) return false;
@@ -55,15 +58,16 @@ export async function isPlaceLost({ stack, namespace, access }: DeployedPlace, c
   }
 }
 
-/** True when Orrery has deleted the cluster: the kubeconfig it keeps for one goes with it. */
+/** Returns true if Orrery has deleted the cluster, which also deletes the kubeconfig that Orrery stores for it. */
 const isClusterDeleted = ({ kubeconfig }: Access): boolean =>
   kubeconfig.startsWith(OrreryHome.fromEnvironment().root + sep) && !existsSync(kubeconfig);
 
 /**
- * Asks the cluster of a stack whether the stack's namespace, if there is one, can be deleted, before anything is.
+ * Checks with a dry run that the stack's namespace, if any, can be deleted, before anything is destroyed.
  *
- * @returns false when nothing of the stack is left: its cluster was deleted, or the namespace is another stack's by now
- * @throws EnvironmentError when the cluster does not run, does not answer, or refuses
+ * @returns false if nothing of the stack remains, because its cluster was deleted or the namespace now belongs to
+ * another stack
+ * @throws EnvironmentError if the cluster is stopped, does not respond, or denies the request
  */
 export async function requireDeletable({
   stack,
@@ -75,7 +79,7 @@ export async function requireDeletable({
     const config = configOf(access);
     const { name = "default", uid } = namespace ?? {};
     const found = await namespaceUid(config, name);
-    if (uid === undefined) return true; // the cluster answers
+    if (uid === undefined) return true; // There is no namespace to check, and the cluster has responded.
     if (found === uid) await answered(config, () => coreApi(config).deleteNamespace({ name, dryRun: "All" }));
     return found === undefined || found === uid;
   } catch (error) {
@@ -100,9 +104,9 @@ function deployedElsewhere(stack: string, there: string, here: string): InputErr
 }
 
 /**
- * Refuses an update in which Pulumi would take a stack to another cluster, or take the same one for another.
+ * Rejects an update in which Pulumi would move a stack to another cluster, or mistake the same cluster for another.
  *
- * @throws InputError or EnvironmentError when that would delete what is deployed
+ * @throws InputError or EnvironmentError if the update would delete deployed resources
  */
 export async function requireSameCluster(place: DeployedPlace, chosen: Access): Promise<void> {
   const { kubeconfig } = place.access;
@@ -127,7 +131,10 @@ const kubeconfigSchema = z.object({
   clusters: z.array(z.object({ name: z.string(), cluster: z.unknown() })),
 });
 
-/** The cluster's settings as they are written: where they differ, Pulumi's provider sees two clusters. */
+/**
+ * Returns the context's raw cluster entry from the kubeconfig. Pulumi's provider treats different entries as different
+ * clusters.
+ */
 function clusterIn({ kubeconfig, context }: Access): unknown {
   const text = isKubeconfigText(kubeconfig) ? kubeconfig : readFileSync(kubeconfig, "utf8");
   const { contexts, clusters } = kubeconfigSchema.parse(

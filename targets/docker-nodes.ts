@@ -1,4 +1,4 @@
-/** Prepares nodes that are Docker containers with containerd, as in kind and minikube. */
+/** A cluster whose nodes are Docker containers that run containerd, as in kind and minikube. */
 import { createHash } from "node:crypto";
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -26,7 +26,10 @@ interface Transfer extends DockerCluster, Preparing {
   readonly nodes: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Prepares the network plugin, and loads Orrery's published images and the experiment's own image references into the nodes. */
+/**
+ * Prepares the network plugin, and loads Orrery's published images and the images named in the experiment into the
+ * nodes.
+ */
 export async function prepareDockerNodes(
   cluster: DockerCluster,
   { pull, references = [] }: { pull: readonly PulledImage[]; references?: readonly string[] | undefined },
@@ -80,7 +83,12 @@ async function inspectNodes(cluster: DockerCluster, preparing: Preparing): Promi
   return { ...cluster, ...preparing, nodes, architecture: items[0]?.status?.nodeInfo?.architecture ?? "" };
 }
 
-/** @returns why Docker cannot provide the image, or undefined if it can or if the nodes have the image already */
+/**
+ * Pulls an image with Docker if necessary, and loads it into the nodes.
+ *
+ * @returns the reason why Docker cannot provide the image, or undefined if it can or if the nodes already have the
+ * image
+ */
 async function bringImage(reference: string, transfer: Transfer): Promise<string | undefined> {
   const { nodes, architecture, progress, signal } = transfer;
   const { name } = parseReference(reference);

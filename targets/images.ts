@@ -16,15 +16,17 @@ import type { Progress, WorkOptions } from "../toolchain/progress.ts";
 import { imageTools, resolveTools, type ToolEntry } from "../toolchain/toolchain.ts";
 import type { TargetModule, TargetSettings } from "./module.ts";
 
-/** References of the images that the pods of an experiment run. */
+/** The resolved image references for the pods of an experiment. */
 export interface FoundImages {
-  /** Gives a reference that leads nowhere for an image that is missing. */
+  /** Returns the reference for an image name, or a placeholder that cannot be pulled if the image is missing. */
   readonly images: (name: string) => string;
-  /** Names the missing images and says how to get them. */
+  /** An error that lists the missing images and explains how to get them. */
   readonly missing?: EnvironmentError;
 }
 
-/** Finds the images that a cluster of a target runs for these names. Builds nothing and asks no registry. */
+/**
+ * Resolves image names to the references that a target's cluster should run. Builds nothing and contacts no registry.
+ */
 export async function findImages(
   { takesImages }: Pick<TargetModule, "takesImages">,
   settings: TargetSettings,
@@ -46,9 +48,9 @@ export async function findImages(
 }
 
 /**
- * {@link findImages} for a deployment.
+ * Like {@link findImages}, but requires every image to be available.
  *
- * @throws EnvironmentError when an image is missing
+ * @throws EnvironmentError if an image is missing
  */
 export async function requireImages(...args: Parameters<typeof findImages>): Promise<(name: string) => string> {
   const { images, missing } = await findImages(...args);
@@ -57,10 +59,10 @@ export async function requireImages(...args: Parameters<typeof findImages>): Pro
 }
 
 /**
- * Finds the image of a name for a cluster that takes none of this machine.
+ * Returns the registry reference of an image, for a cluster that cannot load locally built images.
  *
- * @param named References by image name
- * @throws EnvironmentError when there is none
+ * @param named The user-provided references, by image name
+ * @throws EnvironmentError if the image has no reference
  */
 export function pulledReference(name: string, named: TargetSettings["images"]): string {
   const source = imageSource(name, { named });
@@ -71,21 +73,21 @@ export function pulledReference(name: string, named: TargetSettings["images"]): 
 /** An image that is pulled from a registry. */
 export interface PulledImage {
   readonly reference: string;
-  /** Image to build in its place when the registry refuses. */
+  /** The image to build instead if the pull fails. */
   readonly otherwise?: ImageName;
 }
 
-/** Images of an experiment, by how a cluster on this machine gets them. */
+/** The images of an experiment on a local cluster, split into those to build and those to pull. */
 export interface ImagePlan {
   readonly build: readonly ImageName[];
   readonly pull: readonly PulledImage[];
 }
 
 /**
- * Decides which images are built on this machine and which are pulled. What this machine can build is not pulled from
- * a registry that does not answer; each registry is asked once.
+ * Decides which images to build on this machine and which to pull. If a registry is unreachable, its images are built
+ * instead when possible. Each registry is probed once.
  *
- * @throws EnvironmentError when the user has to name an image
+ * @throws EnvironmentError if the user must provide an image reference
  */
 export async function planImages(
   settings: TargetSettings,
@@ -125,8 +127,8 @@ export async function planImages(
 }
 
 /**
- * Builds images of these names on this machine, as far as they are not there yet, and says with which tools: by Docker, or
- * with this machine's compilers where no Docker can.
+ * Builds the named images unless they are cached, and returns them with the tools used. Uses Docker if possible, and
+ * the host's compilers otherwise.
  */
 export async function buildHere(
   names: readonly ImageName[],
@@ -144,10 +146,10 @@ export async function buildHere(
 }
 
 /**
- * True where this machine's own compilers build images of these names best: for root of Debian or Ubuntu, whose builds need
- * no registry. Elsewhere Docker does, if it answers.
+ * Returns true if the images should be built with the host's compilers. They are preferred for root on Debian or
+ * Ubuntu, where such builds need no registry. Otherwise, Docker is used if it responds.
  *
- * @throws EnvironmentError naming what is missing, where neither can
+ * @throws EnvironmentError naming the missing tools if neither method is available
  */
 export async function buildsItself(home: OrreryHome, names: readonly ImageName[]): Promise<boolean> {
   const unlessMissing = (error: unknown): EnvironmentError => {
@@ -161,7 +163,7 @@ export async function buildsItself(home: OrreryHome, names: readonly ImageName[]
   return true;
 }
 
-/** Tells why Docker cannot build images here; undefined when it can. */
+/** Returns the reason why Docker cannot build the images, or undefined if it can. */
 async function dockerProblem(
   home: OrreryHome,
   names: readonly ImageName[],
@@ -191,7 +193,7 @@ function missingImages(names: readonly string[], takesImages: boolean): Environm
   );
 }
 
-/** The error of targets whose nodes pull what they run. */
+/** Returns the error for a target that cannot load locally built images. */
 export function notLoadable(names: readonly string[]): EnvironmentError {
   return new EnvironmentError(
     `The cluster pulls its images from a registry and cannot run images of this machine: ${names.join(", ")}.`,

@@ -1,11 +1,11 @@
 /**
- * IngressClass of local and kind clusters. Its name and controller are from versions in which Caddy served it: users'
- * Ingress objects name the class, and the controller of a class cannot be changed.
+ * The IngressClass of local and kind clusters. The name and controller date from when Caddy served this class. They are
+ * kept because users' Ingress objects refer to the name, and the controller of a class is immutable.
  */
 export const ingressClass = "caddy";
 export const ingressController = "orrery.dev/ingress";
 
-/** The object; Ingress objects that name no class get this one. */
+/** The IngressClass manifest. It is the default class for Ingress objects that specify none. */
 export const ingressClassObject = {
   apiVersion: "networking.k8s.io/v1",
   kind: "IngressClass",

@@ -9,18 +9,18 @@ const name = "orrery-ingress";
 const deadlineMs = 180_000;
 const labels = { "app.kubernetes.io/name": name, "app.kubernetes.io/managed-by": "orrery" };
 
-/** Traefik, as a pod that serves a cluster's Ingress objects. */
+/** The settings of the Traefik pod that serves a cluster's Ingress objects. */
 export interface IngressPod {
-  /** Reference of the image `ingress`. */
+  /** The reference of the `ingress` image. */
   readonly image: string;
-  /** Labels of the node whose ports 80 and 443 it takes. */
+  /** The labels of the node on which the pod binds host ports 80 and 443. */
   readonly nodeSelector?: Readonly<Record<string, string>>;
 }
 
 /**
- * Has a cluster serve Ingress objects. Harmless when it does already.
+ * Deploys the ingress controller and waits until it is ready. The operation is idempotent.
  *
- * @throws EnvironmentError when the pod does not get ready
+ * @throws EnvironmentError if the pod does not become ready
  */
 export async function ensureIngress(
   config: KubeConfig,
@@ -46,8 +46,8 @@ export async function ensureIngress(
 }
 
 /**
- * {@link ensureIngress} for a cluster that has Ingress objects, or will have: the image is fetched then, and not before.
- * A run needs no Ingress, so it goes on where the image cannot be had.
+ * Calls {@link ensureIngress} if the cluster has Ingress objects or is about to get some. The image is fetched only in
+ * that case. A run does not need Ingress, so an unavailable image causes only a warning.
  */
 export async function ensureIngressIfUsed(
   config: KubeConfig,
@@ -80,12 +80,12 @@ async function rolledOut(api: AppsV1Api, signal: AbortSignal | undefined): Promi
   }
 }
 
-/** The controller with all it needs, in the order in which it is made. */
+/** Returns the controller's Kubernetes objects, in creation order. */
 export function ingressObjects(pod: IngressPod): KubernetesObject[] {
   const rbac = "rbac.authorization.k8s.io/v1";
   const metadata = { name, namespace: name, labels };
   const objects = [
-    // A port of the node is more than the restricted and baseline standards allow.
+    // The restricted and baseline Pod Security Standards forbid host ports.
     { apiVersion: "v1", kind: "Namespace", metadata: { name, labels: { ...labels, ...privileged } } },
     { apiVersion: "v1", kind: "ServiceAccount", metadata },
     { apiVersion: rbac, kind: "ClusterRole", metadata: { name, labels }, rules },
@@ -113,13 +113,16 @@ const rules = [
 
 const ports = { web: 8000, websecure: 8443, probes: 8080 } as const;
 
-/** As ingress-nginx, it sends plain requests for hosts with TLS to https; Traefik's older provider does not. */
+/**
+ * The arguments for Traefik's ingress-nginx provider. Unlike Traefik's older provider, it redirects HTTP to HTTPS for
+ * hosts with TLS.
+ */
 const provider = Object.entries({
   controllerclass: ingressController,
   publishstatusaddress: "$(NODE_ADDRESS)",
   httpentrypoint: "web",
   httpsentrypoint: "websecure",
-  // Pages may stream and take files: no limits.
+  // Web UIs may stream responses and accept uploads, so the size and time limits are lifted.
   proxybodysize: 0,
   proxyreadtimeout: 86_400,
   proxysendtimeout: 86_400,
@@ -161,7 +164,7 @@ function deployment({ image, nodeSelector }: IngressPod): object {
   });
   return {
     replicas: 1,
-    strategy: { type: "Recreate" }, // two pods cannot have the node's ports at once
+    strategy: { type: "Recreate" }, // Two pods cannot bind the same host ports.
     selector: { matchLabels: { "app.kubernetes.io/name": name } },
     template: { metadata: { labels }, spec: pod },
   };

@@ -13,12 +13,12 @@ import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { isKubeconfigText } from "./kubeconfig.ts";
 import { isStoppedCluster } from "./stopped-cluster.ts";
 
-/** A request that API Priority and Fairness rejects is repeated for this long. */
+/** How long to retry a request that API Priority and Fairness rejects, in milliseconds. */
 const throttledLimitMs = 60_000;
 
 /**
- * Repeats a request that the API server rejected without acting on it: after HTTP 429, and once after HTTP 401, because a token may
- * expire on its way. The kubeconfig's credential plugin then issues a new one.
+ * Retries a request that the API server rejected without acting on it. It retries after HTTP 429, and once after HTTP
+ * 401, because a token may expire in transit. The kubeconfig's credential plugin then issues a new token.
  */
 async function repeatRejected<Result>(request: () => Result): Promise<Result> {
   const endMs = performance.now() + throttledLimitMs;
@@ -35,7 +35,7 @@ async function repeatRejected<Result>(request: () => Result): Promise<Result> {
   }
 }
 
-/** A kubeconfig whose clients repeat rejected requests, and send none to the address of a local cluster that does not run. */
+/** A KubeConfig whose clients retry rejected requests and never contact the address of a stopped local cluster. */
 class GuardedConfig extends KubeConfig {
   override makeApiClient<Api extends ApiType>(type: ApiConstructor<Api>): Api {
     return new Proxy(super.makeApiClient(type), {
@@ -66,7 +66,11 @@ class GuardedConfig extends KubeConfig {
   }
 }
 
-/** @throws EnvironmentError when the file, or {@link isKubeconfigText text}, cannot be read as a kubeconfig */
+/**
+ * Loads a kubeconfig from a file or from {@link isKubeconfigText inline text}.
+ *
+ * @throws EnvironmentError if the kubeconfig cannot be read
+ */
 export function readKubeconfig(path: string): KubeConfig {
   const config = new GuardedConfig();
   try {
@@ -82,7 +86,7 @@ export function readKubeconfig(path: string): KubeConfig {
   return config;
 }
 
-/** A kubeconfig context, checked to exist. */
+/** Loads a connection's kubeconfig and selects its context, which must exist. */
 export function kubeConfigOf(connection: TargetConnection): KubeConfig {
   const config = readKubeconfig(connection.kubeconfig);
   if (config.getContextObject(connection.context) === null) {
@@ -96,15 +100,19 @@ export function kubeConfigOf(connection: TargetConnection): KubeConfig {
   return config;
 }
 
-/** @throws EnvironmentError when the cluster does not answer. */
+/**
+ * Returns the cluster's Kubernetes version.
+ *
+ * @throws EnvironmentError if the cluster does not respond
+ */
 export async function serverVersion(config: KubeConfig): Promise<string> {
   return await answered(config, async () => (await config.makeApiClient(VersionApi).getCode()).gitVersion);
 }
 
 /**
- * Runs a request to a cluster and explains its failure.
+ * Runs a request against a cluster, and converts a failure to an error with a suggested fix.
  *
- * @throws EnvironmentError when it does not answer, or refuses these credentials, or what they may not do
+ * @throws EnvironmentError if the cluster is unreachable, rejects the credentials, or denies the request
  */
 export async function answered<Result>(config: KubeConfig, ask: () => Promise<Result>): Promise<Result> {
   try {
@@ -133,7 +141,7 @@ function unanswered(config: KubeConfig, error: unknown): EnvironmentError {
   );
 }
 
-/** The message of a Kubernetes Status, which the client leaves as an object or as text. */
+/** Returns the message of a Kubernetes Status, which the client provides as either an object or a string. */
 export function messageIn(body: unknown): string {
   const text = typeof body === "string" ? body : JSON.stringify(body ?? {});
   const [, message = ""] = /"message":("(?:[^"\\]|\\.)*")/.exec(text) ?? [];
@@ -142,7 +150,10 @@ export function messageIn(body: unknown): string {
 
 export const coreApi = (config: KubeConfig): CoreV1Api => config.makeApiClient(CoreV1Api);
 
-/** The uid of a namespace, which no later one of the same name has; undefined when there is none. */
+/**
+ * Returns the UID of a namespace, or undefined if the namespace does not exist. A recreated namespace has a different
+ * UID.
+ */
 export async function namespaceUid(config: KubeConfig, name: string): Promise<string | undefined> {
   const fieldSelector = `metadata.name=${name}`;
   const { items } = await answered(config, () => coreApi(config).listNamespace({ fieldSelector }));

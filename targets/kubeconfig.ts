@@ -18,13 +18,14 @@ const kubeconfigSchema = z.looseObject({
 type Kubeconfig = z.output<typeof kubeconfigSchema>;
 
 /**
- * Path of the kubeconfig in use. As with kubectl it is made of all files of `KUBECONFIG`, else it is `~/.kube/config`.
+ * Returns the path of the effective kubeconfig. As in kubectl, it combines all files in `KUBECONFIG` and defaults to
+ * `~/.kube/config`.
  *
- * Pulumi's provider takes one file and resolves no relative paths in it. Where there are several files, or relative paths,
- * the answer is therefore a merged copy in Orrery's home. Stacks remember that path, and can be destroyed when
- * `KUBECONFIG` has changed.
+ * Pulumi's provider accepts only one file and does not resolve relative paths in it. If there are several files or
+ * relative paths, the result is therefore a merged copy in the Orrery home. Stacks store that path, so they can still
+ * be destroyed after `KUBECONFIG` changes.
  *
- * @throws EnvironmentError when one of several files cannot be read or is no kubeconfig
+ * @throws EnvironmentError if a file cannot be read or is not a kubeconfig
  */
 export function defaultKubeconfig(env: NodeJS.ProcessEnv = process.env): string {
   const listed = (env.KUBECONFIG ?? "").split(delimiter).filter((path) => path !== "");
@@ -38,10 +39,13 @@ export function defaultKubeconfig(env: NodeJS.ProcessEnv = process.env): string 
   return keepMerged(OrreryHome.fromEnvironment(env), paths, mergeKubeconfigs(absolute));
 }
 
-/** True for a kubeconfig that is no path but the text itself, as the state of a stack on EKS has it. */
+/**
+ * Returns true if the value is inline kubeconfig content rather than a path. The state of an EKS stack stores it that
+ * way.
+ */
 export const isKubeconfigText = (kubeconfig: string): boolean => kubeconfig.includes("\n");
 
-/** Files that do not exist are skipped, as kubectl does. */
+/** Reads a kubeconfig file. Like kubectl, skips a file that does not exist. */
 function readIfPresent(path: string): { readonly path: string; readonly content: Kubeconfig }[] {
   try {
     return [{ path, content: kubeconfigSchema.parse(yamlValue(readFileSync(path, "utf8"), path) ?? {}) }];
@@ -55,12 +59,15 @@ function readIfPresent(path: string): { readonly path: string; readonly content:
   }
 }
 
-/** The first file that has a value wins; of two entries with one name the later is dropped as a whole. */
+/**
+ * Merges kubeconfigs. The first file that sets a value wins, and later entries with a duplicate name are dropped
+ * entirely.
+ */
 function mergeKubeconfigs(files: readonly Kubeconfig[]): Kubeconfig {
   const merged: Kubeconfig = {};
   for (const file of files) {
     for (const [key, value] of Object.entries(file)) {
-      if (!merged[key]) merged[key] = value; // also an empty current-context
+      if (!merged[key]) merged[key] = value; // An empty current-context also counts as unset.
     }
   }
   for (const key of ["clusters", "contexts", "users"] as const) {
@@ -72,7 +79,10 @@ function mergeKubeconfigs(files: readonly Kubeconfig[]): Kubeconfig {
 
 const pathKeys = ["certificate-authority", "client-certificate", "client-key", "tokenFile"];
 
-/** Paths in a kubeconfig are relative to its folder; a command without a slash is looked for on PATH. */
+/**
+ * Resolves the paths in a kubeconfig relative to its folder. A command without a slash is left unchanged, because it is
+ * looked up on PATH.
+ */
 function withAbsolutePaths(config: Kubeconfig, folder: string): Kubeconfig {
   const resolved = structuredClone(config);
   const settings = [
@@ -94,7 +104,7 @@ function withAbsolutePaths(config: Kubeconfig, folder: string): Kubeconfig {
 
 const isRecord = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
 
-/** The copy may hold credentials: only its owner can read it. */
+/** Writes the merged kubeconfig and returns its path. It may contain credentials, so only its owner can read it. */
 function keepMerged(home: OrreryHome, paths: readonly string[], config: Kubeconfig): string {
   const folder = join(home.root, "kubeconfigs");
   const name = createHash("sha256").update(paths.join(delimiter)).digest("hex").slice(0, 12);
@@ -104,6 +114,6 @@ function keepMerged(home: OrreryHome, paths: readonly string[], config: Kubeconf
   writeFileSync(own, `# Merged from ${paths.join(", ")}; written again whenever it is used.\n${stringify(config)}`, {
     mode: 0o600,
   });
-  renameSync(own, path); // others never read half a file
+  renameSync(own, path); // The rename is atomic, so other processes never read a partial file.
   return path;
 }

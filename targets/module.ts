@@ -10,35 +10,44 @@ import type { Progress } from "../toolchain/progress.ts";
 
 export type { TargetTraits };
 
-/** The user's settings that lead the program and the commands to one cluster; kept in the stack's configuration. */
+/**
+ * The user's settings that select a cluster for the Pulumi program and the CLI. They are stored in the stack
+ * configuration.
+ */
 export interface TargetSettings {
-  /** Kubeconfig context; absent where the target has one of its own. */
+  /** The kubeconfig context. It is absent if the target manages the context itself. */
   readonly context?: string;
-  /** References to run instead of images built here, by name of images/table.ts. */
+  /** The image references to use instead of locally built images, by their name in images/table.ts. */
   readonly images: Readonly<Record<string, string>>;
-  /** Settings only this target knows, e.g. `cpus` of minikube; as they were written. */
+  /** The unparsed target-specific options, such as `cpus` for minikube. */
   readonly options: Readonly<Record<string, string>>;
 }
 
 /**
- * Options of a target, by their names for `--target-option`: each is read from a string and has a description. Rules
- * complete the sentence `"<value>" ...`.
+ * The schema of a target's `--target-option` values. Each option is parsed from a string and has a description.
+ * Validation messages must complete the sentence `"<value>" ...`.
  */
 export type TargetOptionsSchema = z.ZodObject<Readonly<Record<string, z.ZodType<unknown, string | undefined>>>>;
 
-/** A target as the Pulumi program sees it: `<target>/target.ts`. Builds and changes nothing, so that previews are fast. */
+/**
+ * The Pulumi side of a target, implemented in `<target>/target.ts`. It builds and changes nothing, so that previews are
+ * fast.
+ */
 export interface TargetProgram {
-  /** Facts of its clusters before there is one, by the target's own options. */
+  /** Returns the cluster properties that can be derived from the target options without a cluster. */
   readonly traits: (options: TargetSettings["options"]) => TargetTraits;
-  /** The volumes of a new cluster are folders on a node, without file systems of their own. */
+  /** If true, the volumes of a new cluster are plain folders on a node, without dedicated file systems. */
   readonly hasFolderVolumes?: true;
-  /** US dollars an hour of a cluster for this stack alone, by a price table; absent where none is paid by the hour. */
+  /**
+   * Returns the list price of a cluster dedicated to this stack, in US dollars per hour. It is absent for targets
+   * without an hourly cost.
+   */
   readonly costPerHour?: (asked: Footprint) => number;
   /**
-   * The cluster the settings lead to, as a place to deploy.
+   * Returns the deployment target for the cluster that the settings select.
    *
-   * @param images Names of the images that will be asked for
-   * @throws EnvironmentError with the command to run when it is not there
+   * @param images The names of the images that the deployment needs
+   * @throws EnvironmentError with the command to run if the cluster is unavailable
    */
   readonly create: (settings: TargetSettings, images: readonly string[]) => Promise<ClusterTarget>;
 }
@@ -46,65 +55,67 @@ export interface TargetProgram {
 /** The experiment and images to deploy. */
 export interface Deployment {
   readonly experiment: Experiment;
-  /** Names of the images it needs. */
+  /** The names of the images that the experiment needs. */
   readonly images: readonly string[];
-  /** Image references in the experiment itself. Only targets whose nodes run in Docker receive them. */
+  /** The image references written in the experiment file. Only targets whose nodes run in Docker receive them. */
   readonly references?: readonly string[];
-  /** It has pages for people, reached through an Ingress. */
+  /** True if the experiment has web UIs that are served through an Ingress. */
   readonly hasPages: boolean;
 }
 
-/** Output and signal for use during preparations. */
+/** The progress reporter and abort signal for preparing a cluster. */
 export interface Preparing {
   readonly progress: Progress;
   readonly signal: AbortSignal;
 }
 
-/** A cluster that answers and has the images of the experiment, or can pull them. */
+/** A responsive cluster that has the experiment's images or can pull them. */
 export interface ReadyCluster {
   readonly connection: TargetConnection;
   readonly networkPolicyEnforced: boolean;
-  /** Versions of what took part, for the results. */
+  /** The versions of the tools and components in use, which are recorded in the results. */
   readonly versions: Readonly<Record<string, string>>;
-  /** A remark for the user when a command has ended, e.g. how to stop a cluster that goes on. */
+  /** A hint to print when the command ends, such as how to stop a cluster that keeps running. */
   readonly afterwards?: string;
 }
 
-/** A target as the command line sees it: `<target>/connection.ts`, with the checks of `<target>/doctor.ts`. */
+/** The CLI side of a target, implemented in `<target>/connection.ts`, with the checks in `<target>/doctor.ts`. */
 export interface TargetModule {
-  /** Its nodes are given images built on this machine; those of others pull all they run. */
+  /** True if locally built images can be loaded into the nodes. Otherwise, the nodes pull every image. */
   readonly takesImages: boolean;
   readonly options: TargetOptionsSchema;
-  /** It finds its kubeconfig context itself: users name none. */
+  /** True if the target determines its kubeconfig context, so users must not specify one. */
   readonly ownContext: boolean;
-  /** Settings that are not given and without which no cluster is found; absent where all have defaults. */
+  /** Returns a problem for each required setting that is missing. It is absent if all settings have defaults. */
   readonly missing?: (settings: TargetSettings) => readonly Problem[];
-  /** Settings completed with what the stack's configuration must say, e.g. the context of a profile. */
+  /** Fills in the settings that the stack configuration must record, such as the context of a minikube profile. */
   readonly complete: (settings: TargetSettings) => TargetSettings;
   /**
-   * The cluster as it is now; undefined when there is none or it does not run. Changes nothing but our own kubeconfig of it.
+   * Returns the connection to the running cluster, or undefined if the cluster is absent or stopped. Changes nothing
+   * except Orrery's kubeconfig for the cluster.
    *
-   * @throws EnvironmentError when it cannot even be looked for
+   * @throws EnvironmentError if the cluster's state cannot be determined
    */
   readonly find: (settings: TargetSettings) => Promise<TargetConnection | undefined>;
   /**
-   * Brings up whatever is needed for `pulumi up` to start: tools, cluster, images, ingress, storage. Harmless when all
-   * is there; what a failed attempt has made is taken away again.
+   * Prepares everything that `pulumi up` needs: tools, cluster, images, ingress and storage. The operation is
+   * idempotent, and a failed attempt is cleaned up.
    *
-   * @throws EnvironmentError saying what is missing and what to do
+   * @throws EnvironmentError with the missing requirement and a suggested fix
    */
   readonly prepare: (settings: TargetSettings, deployment: Deployment, preparing: Preparing) => Promise<ReadyCluster>;
   /**
-   * Builds images on this machine and brings them to the nodes of a cluster that runs. Changes nothing else.
+   * Builds images on this machine and loads them into the nodes of a running cluster. Changes nothing else.
    *
-   * @param names Names of images/table.ts
-   * @throws EnvironmentError when no cluster runs, an image cannot be brought, or nodes pull from a registry
+   * @param names The image names from images/table.ts
+   * @throws EnvironmentError if no cluster is running, an image cannot be loaded, or the nodes can only pull from a
+   * registry
    */
   readonly load: (
     settings: TargetSettings,
     names: readonly ImageName[],
     preparing: Preparing,
   ) => Promise<readonly BuiltImage[]>;
-  /** Checks machine, tools and credentials for this target; changes nothing. */
+  /** Checks the machine, tools and credentials for this target. Changes nothing. */
   readonly preflight: (settings: TargetSettings) => Promise<readonly Check[]>;
 }

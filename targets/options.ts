@@ -3,14 +3,14 @@ import type { ClusterTarget } from "../components/cluster-target.ts";
 import { EnvironmentError, type Problem } from "../schema/errors.ts";
 import type { TargetModule, TargetOptionsSchema, TargetSettings } from "./module.ts";
 
-/** A whole number from 1 to `max` as an option. */
+/** Returns the schema of an option that is an integer from 1 to `max`. */
 export const numberOption = (max: number) =>
   z
     .string()
     .refine((text) => /^[1-9]\d*$/.test(text) && Number(text) <= max, `must be an integer from 1 to ${max}`)
     .transform(Number);
 
-/** Options of targets whose clusters were set up by others. */
+/** The options of targets whose clusters the CLI does not create. */
 export const clusterOptions = {
   ingressClass: z.string().optional().describe("IngressClass; defaults to the cluster's"),
   storageClass: z.string().optional().describe("StorageClass; defaults to the cluster's"),
@@ -24,7 +24,7 @@ export const clusterOptions = {
     .describe("true if the cluster adds nodes on demand; a lack of capacity is then only a warning"),
 };
 
-/** Traits of a cluster that its options name. */
+/** Returns the cluster traits that the options specify. */
 export function traitsIn({
   ingressClass,
   storageClass,
@@ -37,7 +37,7 @@ export function traitsIn({
   };
 }
 
-/** Everything wrong with the settings for a target, found without a look at machine or cluster. */
+/** Validates a target's settings without accessing the machine or the cluster, and returns all problems. */
 export function settingsProblems(target: string, module: TargetModule, settings: TargetSettings): Problem[] {
   const { ownContext, options } = module;
   const fix = `Omit --context, or omit --target ${target} to use that context directly.`;
@@ -65,16 +65,16 @@ function optionProblems(target: string, schema: TargetOptionsSchema, options: Ta
   });
 }
 
-/** The options in a few words, e.g. `nodes (number of nodes), cluster (its name)`. */
+/** Formats the available options, for example `nodes (number of nodes), cluster (its name)`. */
 function described({ shape }: TargetOptionsSchema): string {
   const options = Object.entries(shape).map(([name, { description }]) => `${name} (${description})`);
   return options.length === 0 ? "none" : options.join(", ");
 }
 
 /**
- * Refuses options that a cluster which is there was not made with. What is not given may be anything.
+ * Checks that the given options match those that an existing cluster was created with. Omitted options match any value.
  *
- * @throws EnvironmentError naming each difference
+ * @throws EnvironmentError listing each difference
  */
 export function requireMadeWith(
   cluster: string,

@@ -8,21 +8,26 @@ import type { DeployedPlace } from "./deployed-place.ts";
 import { defaultKubeconfig } from "./kubeconfig.ts";
 
 const providerSettings = {
-  /** A longer peer list must replace nothing, and previews of pull requests rely on that (ci/force-new.ts). */
+  /**
+   * Updates ConfigMaps in place, so that a longer peer list replaces no resources. Pull request previews rely on this
+   * (ci/force-new.ts).
+   */
   enableConfigMapMutable: true,
   /** Plugins since 4.29 create objects by server-side apply only with this setting. Older plugins always do, and ignore it. */
   upsertExistingObjects: true,
 } as const;
 
-/** The provider of a cluster. */
+/** Creates the Pulumi Kubernetes provider for a cluster. */
 export function clusterProvider(context: string, kubeconfig: string): k8s.Provider {
   return new k8s.Provider("cluster", { kubeconfig, context, ...providerSettings });
 }
 
 /**
- * {@link clusterProvider} of a stack that may be deployed already, by default for the kubeconfig in use.
+ * Like {@link clusterProvider}, but first checks that an already deployed stack stays on its cluster. Defaults to the
+ * effective kubeconfig.
  *
- * @throws InputError or EnvironmentError when that is on another cluster, where Pulumi would delete it with its data
+ * @throws InputError or EnvironmentError if the stack is deployed on another cluster, from which Pulumi would delete it
+ * with its data
  */
 export async function checkedProvider(
   context: string,
@@ -30,15 +35,17 @@ export async function checkedProvider(
 ): Promise<k8s.Provider> {
   const place = await placeInState();
   if (place !== undefined && !(place.access.kubeconfig === kubeconfig && place.access.context === context)) {
-    const { requireSameCluster } = await import("./deployed-place.ts"); // the Kubernetes client loads slowly
+    // The import is lazy because the Kubernetes client is slow to load.
+    const { requireSameCluster } = await import("./deployed-place.ts");
     await requireSameCluster(place, { kubeconfig, context });
   }
   return clusterProvider(context, kubeconfig);
 }
 
-/** What only the cluster of a context itself can tell. */
+/** Queries a context's cluster for the properties that cannot be derived from the settings. */
 export async function factsOf(context: string): Promise<Pick<ClusterTarget, "apiServerPort">> {
-  const { apiServerPort } = await import("./api-server.ts"); // the Kubernetes client loads slowly
+  // The import is lazy because the Kubernetes client is slow to load.
+  const { apiServerPort } = await import("./api-server.ts");
   return await apiServerPort({ name: "context", kubeconfig: defaultKubeconfig(), context });
 }
 
@@ -47,7 +54,7 @@ const placeSchema = z.object({
   access: z.object({ kubeconfig: z.string(), context: z.string() }),
 });
 
-/** The place of this stack, by its own state. */
+/** Returns the cluster and namespace of this stack, according to its Pulumi state. */
 async function placeInState(): Promise<DeployedPlace | undefined> {
   const resources = await resourcesInState();
   const outputsOf = (type: string) => resources.find((resource) => resource.type === type)?.outputs;
@@ -60,7 +67,10 @@ const stateSchema = z.object({
   outputs: z.record(z.string(), z.object({ type: z.string(), outputs: z.unknown() })),
 });
 
-/** Type and outputs of each resource of this stack, as of its last update. The engine answers as it does for a StackReference. */
+/**
+ * Returns the type and outputs of each resource in this stack, as of its last update. This uses the same engine call as
+ * a StackReference.
+ */
 export async function resourcesInState(): Promise<{ readonly type: string; readonly outputs?: unknown }[]> {
   const stackName = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
   const state = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
@@ -68,10 +78,11 @@ export async function resourcesInState(): Promise<{ readonly type: string; reado
 }
 
 /**
- * The provider of a cluster whose kubeconfig the command line keeps.
+ * Creates the provider for a cluster whose kubeconfig is managed by the Orrery CLI.
  *
- * @param toState What the stack's state has of the file's text, for stacks that other machines use as well; else its path
- * @throws EnvironmentError when it has not written one yet
+ * @param toState Converts the kubeconfig content to the value stored in the stack state, for stacks shared between
+ * machines. By default, the path is stored.
+ * @throws EnvironmentError if the CLI has not written the kubeconfig yet
  */
 export async function keptProvider(
   { name, kubeconfig, context }: TargetConnection,
@@ -87,5 +98,5 @@ export async function keptProvider(
   return await checkedProvider(context, toState?.(text) ?? kubeconfig);
 }
 
-/** The provider of the cluster whose pod this program runs in. */
+/** Creates the provider for the cluster in which this program runs as a pod. */
 export const ownCluster = (): k8s.Provider => new k8s.Provider("cluster", providerSettings);

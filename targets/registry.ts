@@ -2,13 +2,16 @@ import type { TargetConnection } from "../components/cluster-target.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import type { TargetModule, TargetProgram, TargetSettings, TargetTraits } from "./module.ts";
 
-/** Both halves of a target, loaded when they are needed, so that the code of one never slows another's preview. */
+/**
+ * Lazy loaders for the Pulumi side and the CLI side of a target, so that one target's code never slows another's
+ * preview.
+ */
 interface Target {
   readonly program: () => Promise<TargetProgram>;
   readonly module: () => Promise<TargetModule>;
 }
 
-/** Every cluster target, in the order they are told to people. Adding one is a folder and an entry here. */
+/** All cluster targets, in display order. To add a target, create a folder and an entry here. */
 const targets = {
   local: {
     program: async () => (await import("../local/target.ts")).localProgram,
@@ -40,9 +43,9 @@ export function isTargetName(name: string): name is TargetName {
 }
 
 /**
- * A target for the Pulumi program.
+ * Loads the Pulumi side of a target.
  *
- * @throws EnvironmentError when there is none of that name
+ * @throws EnvironmentError if no target has this name
  */
 export async function targetProgram(name: string): Promise<TargetProgram> {
   if (isTargetName(name)) return await targets[name].program();
@@ -52,20 +55,20 @@ export async function targetProgram(name: string): Promise<TargetProgram> {
   );
 }
 
-/** Facts of a target that are known without a cluster, for graphs that are rendered only. */
+/** Returns the target properties that are known without a cluster, for graphs that are rendered but not deployed. */
 export async function targetTraits(name: string, options: TargetSettings["options"] = {}): Promise<TargetTraits> {
   return (await targetProgram(name)).traits(options);
 }
 
-/** A target for the command line. */
+/** Loads the CLI side of a target. */
 export async function targetModule(name: TargetName): Promise<TargetModule> {
   return await targets[name].module();
 }
 
 /**
- * The cluster that settings lead to; nothing is started.
+ * Returns the connection to the cluster that the settings select. Does not start the cluster.
  *
- * @throws EnvironmentError when it does not run
+ * @throws EnvironmentError if the cluster is not running
  */
 export async function runningCluster(target: TargetName, settings: TargetSettings): Promise<TargetConnection> {
   const module = await targetModule(target);

@@ -3,10 +3,10 @@ import { networkInterfaces } from "node:os";
 import { localNodes } from "../toolchain/proxy.ts";
 
 /**
- * Tells whether a server's address is that of a local cluster that does not run. Nobody has the address then, and
- * something else may answer there. While a cluster runs, this machine has an interface in the cluster's own network.
+ * Returns true if a server address belongs to a stopped local cluster. The address is then unassigned, and an unrelated
+ * host could respond at it. While a cluster is running, this machine has an interface in the cluster's network.
  *
- * @param own Addresses of this machine with their networks, such as `198.19.130.1/30`
+ * @param hostCidrs This machine's addresses in CIDR notation, such as `198.19.130.1/30`
  */
 export function isStoppedCluster(server: string, own: readonly string[] = ownNetworks()): boolean {
   const hostname = URL.parse(server)?.hostname ?? "";

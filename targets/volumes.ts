@@ -15,13 +15,13 @@ import { formatBytes } from "../schema/units.ts";
 import { answered, coreApi } from "./kube-client.ts";
 import { amount } from "./preflight/needs.ts";
 
-/** The place of data: a namespace of a cluster. */
+/** The cluster and namespace that hold an experiment's data. */
 export interface DataPlace {
   readonly config: KubeConfig;
   readonly namespace: string;
 }
 
-/** The objects in a namespace that its data depends on. */
+/** Returns the deployed StatefulSets, claims and ConfigMaps that the data in a namespace depends on. */
 export async function deployedIn({ config, namespace }: DataPlace): Promise<Deployed> {
   const core = coreApi(config);
   const lists = await answered(config, () =>
@@ -31,11 +31,14 @@ export async function deployedIn({ config, namespace }: DataPlace): Promise<Depl
       core.listNamespacedConfigMap({ namespace }),
     ]),
   );
-  const kinds = ["StatefulSet", "PersistentVolumeClaim", "ConfigMap"]; // items of a list do not say theirs
+  const kinds = ["StatefulSet", "PersistentVolumeClaim", "ConfigMap"]; // List items do not include their kind.
   return deployedOf(lists.flatMap(({ items }, index) => items.map((item) => ({ ...item, kind: kinds[index] }))));
 }
 
-/** Compares data as {@link changesOf} does. What the cluster cannot grow would be lost. */
+/**
+ * Compares data settings like {@link changesOf}, but marks a volume expansion as data loss if the StorageClass does not
+ * support it.
+ */
 export async function changesOfData(place: DataPlace, known: DataRecord, wanted: StoredData): Promise<DataChange[]> {
   const changes = changesOf(known, wanted);
   if (!changes.some(({ outcome }) => outcome === "grows")) return changes;
@@ -51,8 +54,8 @@ export async function changesOfData(place: DataPlace, known: DataRecord, wanted:
 }
 
 /**
- * Has volumes outlive their StatefulSets. Those of versions up to December 2026 would take them along when they are replaced
- * or removed.
+ * Ensures that volumes outlive their StatefulSets. StatefulSets from Orrery versions up to December 2026 would delete
+ * their volumes when replaced or removed.
  */
 export async function retainVolumes({ config, namespace }: DataPlace): Promise<void> {
   const apps = config.makeApiClient(AppsV1Api);
@@ -70,7 +73,7 @@ export async function retainVolumes({ config, namespace }: DataPlace): Promise<v
     async () => (await sets()).every(isSeen),
     `StatefulSets in ${namespace} have not applied the policy to retain their volumes`,
   );
-  // Kubernetes lets go of the claims of members that there are, not of those that have left.
+  // Kubernetes removes the owner reference only from the claims of current members, not from those of removed members.
   const { items } = await core.listNamespacedPersistentVolumeClaim({ namespace });
   for (const { metadata } of items) {
     const owners = metadata?.ownerReferences ?? [];
@@ -82,8 +85,8 @@ export async function retainVolumes({ config, namespace }: DataPlace): Promise<v
 }
 
 /**
- * Grows volumes in place, for pods that go on meanwhile. Kubernetes never changes a claim template, so StatefulSets whose
- * volumes grow are deleted without their pods and claims; the one that is created next takes these over.
+ * Expands volumes in place while the pods keep running. Claim templates are immutable, so the affected StatefulSets are
+ * deleted with their pods and claims orphaned. The recreated StatefulSets adopt them.
  */
 export async function growVolumes(place: DataPlace, volumes: readonly SizedVolume[]): Promise<void> {
   const { config, namespace } = place;
@@ -105,9 +108,9 @@ export async function growVolumes(place: DataPlace, volumes: readonly SizedVolum
 }
 
 const asMerge = setHeaderOptions("Content-Type", PatchStrategy.MergePatch);
-const controllerLimitMs = 300_000; // a busy machine takes minutes for what an idle one does in a second
+const controllerLimitMs = 300_000; // A busy machine can need minutes for work that normally takes a second.
 
-/** Deletes a StatefulSet and leaves its pods and claims to themselves. */
+/** Deletes a StatefulSet and orphans its pods and claims. */
 async function releasePods(api: AppsV1Api, namespace: string, name: string): Promise<void> {
   await api.deleteNamespacedStatefulSet({ name, namespace, propagationPolicy: "Orphan" });
   await untilTrue(async () => {
@@ -116,7 +119,11 @@ async function releasePods(api: AppsV1Api, namespace: string, name: string): Pro
   }, `StatefulSet ${name} in ${namespace} still exists after it was deleted to expand its volumes`);
 }
 
-/** @throws RunFailure when Kubernetes does not get that far */
+/**
+ * Polls until a condition is true.
+ *
+ * @throws RunFailure on timeout
+ */
 async function untilTrue(holds: () => Promise<boolean>, otherwise: string): Promise<void> {
   const deadline = Date.now() + controllerLimitMs;
   while (Date.now() < deadline) {
@@ -136,7 +143,7 @@ interface SmallClaim {
   readonly bytes: number;
 }
 
-/** Claims that ask for less than they are to have. */
+/** Returns the claims that request less than the desired volume size. */
 async function smallClaims({ config, namespace }: DataPlace, volumes: readonly SizedVolume[]): Promise<SmallClaim[]> {
   const { items } = await answered(config, () => coreApi(config).listNamespacedPersistentVolumeClaim({ namespace }));
   return items.flatMap((item) => {

@@ -7,10 +7,10 @@ import { exec } from "./exec.ts";
 import { ifMissing } from "./files.ts";
 import type { ToolSpec, VersionProbe } from "./tool-spec.ts";
 
-/** Ways to make a tool, in the order in which they are tried. */
+/** The methods for installing a tool, in the order in which they are tried. */
 export const madeFrom = ["release", "conda-forge", "build", "package"] as const;
 
-/** Origin of a tool. */
+/** The source of a resolved tool. */
 export type ToolSource = "cache" | "path" | (typeof madeFrom)[number];
 
 const manifestFile = "orrery-tool.json";
@@ -18,27 +18,30 @@ const manifestSchema = z.object({
   name: z.string(),
   version: z.string(),
   source: z.enum(madeFrom),
-  /** The check that the content passed when it came in, for example `sha256 pinned` or `go.sum`. */
+  /** How the content was verified at installation, for example `sha256 pinned` or `go.sum`. */
   verified: z.string(),
-  /** Programs by name: path relative to the folder. */
+  /** The path of each program relative to the folder, by program name. */
   programs: z.record(z.string(), z.string()),
   /**
-   * Regular files by path relative to the folder. The stamp is size, modification, change time and inode: while they stand,
-   * the content is what was hashed.
+   * The regular files, by path relative to the folder. The stamp consists of the size, mtime, ctime and inode. While it
+   * is unchanged, the file does not need to be hashed again.
    */
   files: z.record(z.string(), z.object({ sha256: z.string(), stamp: z.string() })),
 });
 
-/** Content of a folder of the cache. A folder without this file is not complete. */
+/** The manifest of a cache folder. A folder without a manifest is incomplete. */
 export type Manifest = z.output<typeof manifestSchema>;
 
-/** Result of a look-up in the cache. */
+/** The result of a cache lookup. */
 export type Lookup =
   | { readonly state: "absent" }
   | { readonly state: "corrupt"; readonly reason: string }
   | { readonly state: "intact"; readonly manifest: Manifest };
 
-/** Reads a folder of the cache and checks every file of it against its digest; unchanged ones by their stamp alone. */
+/**
+ * Reads a cache folder's manifest and verifies every file against its digest. Files with an unchanged stamp are not
+ * hashed again.
+ */
 export async function lookUp(folder: string, options: { readonly readOnly?: boolean } = {}): Promise<Lookup> {
   const path = join(folder, manifestFile);
   const text = await ifMissing(readFile(path, "utf8"), undefined);
@@ -62,7 +65,7 @@ export async function lookUp(folder: string, options: { readonly readOnly?: bool
   return { state: "intact", manifest };
 }
 
-/** Hashes what is in the folder and writes the manifest: from then on the folder is complete. */
+/** Hashes the folder's files and writes the manifest, which marks the folder as complete. */
 export async function seal(folder: string, content: Omit<Manifest, "files">): Promise<Manifest> {
   const files: Manifest["files"] = {};
   for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
@@ -78,10 +81,10 @@ export async function seal(folder: string, content: Omit<Manifest, "files">): Pr
 }
 
 /**
- * Makes a folder of the cache with the programs of a tool. The one that tells its version is started: a file may be what was
- * announced and still not run here.
+ * Creates the cache folder for a tool's programs. Runs the version probe, because a file with the correct digest may
+ * still not run on this machine.
  *
- * @param place Puts the programs into the folder that it is given
+ * @param place Puts the programs into the given folder
  */
 export async function makeFolder(
   folder: string,
@@ -113,7 +116,7 @@ async function requireVersion(
   );
 }
 
-/** Empties and makes a folder that {@link seal} will complete. */
+/** Creates an empty folder, and deletes any previous content. */
 export async function freshFolder(folder: string): Promise<void> {
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });

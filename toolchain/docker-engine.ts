@@ -3,11 +3,11 @@ import { EnvironmentError } from "../schema/errors.ts";
 import { type ExecOptions, type ExecResult, exec, explainMissing, readJson, tail } from "./exec.ts";
 import { silentProgress, type WorkOptions } from "./progress.ts";
 
-/** Resources of a Docker engine. */
+/** The version and resources of a Docker engine. */
 export interface DockerEngine {
   readonly version: string;
   readonly cpus: number;
-  /** Bytes. */
+  /** The total memory, in bytes. */
   readonly memory: number;
 }
 
@@ -19,23 +19,23 @@ const infoSchema = z.object({
 });
 
 /**
- * The Docker engine of this machine.
+ * Queries this machine's Docker engine.
  *
- * @throws EnvironmentError when there is no docker command, no engine behind it, or no right to talk to it
+ * @throws EnvironmentError if docker is not installed, the engine is not running, or access is denied
  */
 export async function dockerEngine(options: ExecOptions = {}): Promise<DockerEngine> {
   const result = await docker(["info", "--format", "{{json .}}"], { timeoutMs: 30_000, ...options });
   const info = infoSchema.safeParse(readJson(result.stdout)).data;
-  // With no engine behind it, docker tells what it knows of the client; older versions end with 0 even so.
+  // If the engine is unreachable, docker prints only client information. Older versions still exit with code 0.
   const problem = info?.ServerErrors?.join(" ") || (info?.ServerVersion ? "" : lastLine(result));
   if (info === undefined || problem !== "") throw engineProblem(problem);
   return { version: info.ServerVersion, cpus: info.NCPU, memory: info.MemTotal };
 }
 
 /**
- * Runs docker to its end. A non-zero exit is a result.
+ * Runs docker until it exits. A non-zero exit code is returned, not thrown.
  *
- * @throws EnvironmentError when there is no docker command
+ * @throws EnvironmentError if docker is not installed
  */
 export async function docker(args: readonly string[], options: ExecOptions): Promise<ExecResult> {
   const fix =
@@ -44,15 +44,15 @@ export async function docker(args: readonly string[], options: ExecOptions): Pro
   return await exec("docker", args, options).catch(missing);
 }
 
-/** True when the engine has the image. */
+/** Returns true if the Docker engine has the image. */
 export async function hasImage(reference: string, options: ExecOptions = {}): Promise<boolean> {
   return (await docker(["image", "inspect", "--format", "{{.Id}}", reference], options)).code === 0;
 }
 
 /**
- * Pulls an image that the engine lacks.
+ * Pulls an image unless the Docker engine already has it.
  *
- * @returns why it cannot be pulled, undefined when it is there
+ * @returns the reason if the pull fails, or undefined if the image is available
  */
 export async function ensureImage(
   reference: string,
@@ -80,5 +80,5 @@ export function engineProblem(message: string): EnvironmentError {
   );
 }
 
-/** The last line that docker printed, for an error. */
+/** Returns the last line of docker's output, for use in an error message. */
 export const lastLine = (result: ExecResult): string => tail(result, 1).replace(/\.$/, "");

@@ -15,23 +15,23 @@ import { userNamespaceFix, userNamespaceRefusal } from "./user-namespaces.ts";
 import { compareVersions } from "./version-range.ts";
 import { type ToolName, tools } from "./versions.ts";
 
-/** One thing that was looked at. */
+/** The result of one preflight check. */
 export interface Check {
   readonly name: string;
-  /** `fail` stands in the way of the target, `warn` of a part of it. */
+  /** `fail` means that the target cannot be used. `warn` means that only some features are affected. */
   readonly status: "ok" | "warn" | "fail";
   readonly found: string;
   readonly needed: string;
-  /** The remedy; empty when nothing is to be done. */
+  /** The suggested fix, or an empty string if no action is needed. */
   readonly fix: string;
 }
 
-/** The target to be checked. */
+/** The options that select what `doctor` checks. */
 export interface DoctorOptions {
   readonly target: "local" | "context";
-  /** Docker builds the images, so that no compiler and no packages of a distribution are needed. */
+  /** True if Docker builds the images, so that no compilers or distribution packages are needed. */
   readonly byDocker?: boolean;
-  /** Further tools that it needs. */
+  /** Additional tools that the target needs. */
   readonly tools?: readonly ToolName[];
   readonly environment?: NodeJS.ProcessEnv;
 }
@@ -42,13 +42,12 @@ const forGo = "Install Go (https://go.dev/dl).";
 const existingContext = "Use a cluster you can reach: npx orrery run <experiment> --context <kubeconfig context>";
 
 /**
- * Looks at what this machine has and lacks for a target. Builds, downloads and writes nothing, and takes about a
- * second.
+ * Checks this machine against a target's requirements. Builds, downloads and writes nothing, and takes about a second.
  */
 export async function doctor(home: OrreryHome, options: DoctorOptions): Promise<Check[]> {
   const environment = options.environment ?? process.env;
   const local = options.target === "local";
-  // Go counts its own use below the configuration folder; with none it counts nothing.
+  // Go writes telemetry to the configuration folder. Setting that folder to /dev/null prevents the writes.
   const uncounted = { ...environment, XDG_CONFIG_HOME: "/dev/null", GOTOOLCHAIN: "local" };
   const go = await findProgram(goProbe, uncounted);
   const apt = await hasApt();
@@ -98,7 +97,7 @@ async function kernelChecks(): Promise<Check[]> {
   ];
 }
 
-/** Root needs none. */
+/** Checks that this user can create user namespaces. The check is skipped for root, which does not need them. */
 async function userNamespaceCheck(): Promise<Check[]> {
   if (process.platform !== "linux" || process.getuid?.() === 0) return [];
   const refusal = await userNamespaceRefusal();
@@ -106,7 +105,7 @@ async function userNamespaceCheck(): Promise<Check[]> {
   return [advise("user namespaces", refusal === undefined, found, "to build images as this user", userNamespaceFix)];
 }
 
-/** Tries in namespaces that end with the attempt. */
+/** Checks that namespaces and veth pairs can be created, using temporary namespaces. */
 async function namespaceChecks(): Promise<Check[]> {
   const outside = `outside of a restricted container. ${existingContext}`;
   const made = await attempt("unshare", ["--mount", "--net", "--pid", "--uts", "--ipc", "--fork", "true"]);
@@ -129,7 +128,10 @@ async function overlayCheck(): Promise<Check> {
   return advise("overlay", has, has ? "supported" : "not loaded", "overlay file system", fix);
 }
 
-/** With cgroup v2, containerd watches each container by an instance of its own; all of root's programs share them. */
+/**
+ * Checks the inotify instance limit. With cgroup v2, containerd uses one instance per container, and all of root's
+ * processes share the limit.
+ */
 export async function inotifyCheck(): Promise<Check> {
   const most = Number(await readFile("/proc/sys/fs/inotify/max_user_instances", "utf8"));
   const fix = "Large networks need more: sysctl -w fs.inotify.max_user_instances=1024";
@@ -193,7 +195,10 @@ async function toolChecks(
   );
 }
 
-/** A tool that is not here: how it would be made, or that it cannot be. */
+/**
+ * Returns the check for a tool that is not installed. It lists the available installation methods, and fails if there
+ * are none.
+ */
 function planned(
   name: string,
   spec: ToolSpec,
@@ -225,7 +230,11 @@ function aptCheck(apt: boolean): Check {
 const neededVersion = ({ probe, version }: ToolSpec): string =>
   probe?.min === undefined ? version : `${probe.min} or later`;
 
-/** @returns what went wrong, empty when nothing did */
+/**
+ * Runs a program as a probe.
+ *
+ * @returns the error message, or an empty string on success
+ */
 async function attempt(file: string, args: readonly string[]): Promise<string> {
   try {
     const result = await exec(file, args, { timeoutMs: 5000 });
@@ -236,12 +245,12 @@ async function attempt(file: string, args: readonly string[]): Promise<string> {
   }
 }
 
-/** A check that either finds what is needed or stands in the way. */
+/** Creates a check result that fails unless `isGood` is true. */
 export function check(name: string, isGood: boolean, found: string, needed: string, fix: string): Check {
   return { name, status: isGood ? "ok" : "fail", found, needed, fix: isGood ? "" : fix };
 }
 
-/** A {@link check} of what only a part of the target needs. */
+/** Like {@link check}, but warns instead of failing. */
 export const advise = (...facts: Parameters<typeof check>): Check => soften(check(...facts));
 
 function soften(result: Check): Check {

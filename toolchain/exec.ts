@@ -6,7 +6,7 @@ import { EnvironmentError } from "../schema/errors.ts";
 export interface ExecOptions {
   readonly env?: NodeJS.ProcessEnv;
   readonly cwd?: string;
-  /** Run it as another user; for root. */
+  /** The user ID to run the program as. Setting it requires root. */
   readonly uid?: number | undefined;
   readonly gid?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -18,19 +18,19 @@ export interface ExecOptions {
   readonly onLine?: (line: string, stream: "stdout" | "stderr") => void;
 }
 
-/** Output and exit code of a program. */
+/** The output and exit code of a program. */
 export interface ExecResult {
-  /** Exit code; `null` when a signal ended it. */
+  /** The exit code, or `null` if a signal terminated the program. */
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /**
- * Runs a program to its end, in a process group of its own so that an abort takes its children along.
- * A non-zero exit is a result, not an error.
+ * Runs a program until it exits. It gets a separate process group, so that an abort also kills its children. A non-zero
+ * exit code is returned, not thrown.
  *
- * @throws the signal's reason when aborted, and the system's error when the program cannot be started
+ * @throws the signal's reason if aborted, or the system error if the program cannot be started
  */
 export async function exec(file: string, args: readonly string[], options: ExecOptions = {}): Promise<ExecResult> {
   options.signal?.throwIfAborted();
@@ -79,9 +79,9 @@ export async function exec(file: string, args: readonly string[], options: ExecO
 }
 
 /**
- * Runs a program that is expected to succeed and returns what it printed on standard output.
+ * Runs a program that is expected to succeed, and returns its standard output.
  *
- * @throws Error with the command line, the exit code and the last lines of its output
+ * @throws Error with the command line, the exit code and the last lines of output
  */
 export async function run(file: string, args: readonly string[], options: ExecOptions = {}): Promise<string> {
   const result = await exec(file, args, options);
@@ -92,9 +92,8 @@ export async function run(file: string, args: readonly string[], options: ExecOp
 }
 
 /**
- * Handles the failure of a program that users install themselves.
- *
- * @throws EnvironmentError when it is not there, and any other error as it is
+ * Returns an error handler for running a program that users must install. The handler converts ENOENT to an
+ * EnvironmentError, and rethrows any other error.
  */
 export const explainMissing =
   (what: string, fix: string) =>
@@ -102,13 +101,13 @@ export const explainMissing =
     throw error.code === "ENOENT" ? new EnvironmentError(what, fix, { cause: error }) : error;
   };
 
-/** The last lines a program printed, for an error; of its standard error unless that is silent. */
+/** Returns the last lines of a program's stderr, or of its stdout if stderr is empty, for use in an error message. */
 export function tail(result: ExecResult, lines = 4): string {
   const text = result.stderr.trim() === "" ? result.stdout : result.stderr;
   return text.trim().split("\n").slice(-lines).join("\n") || `it exited with ${result.code} and no output`;
 }
 
-/** Parses the output of a program; undefined when it is no JSON, such as an error in plain text. */
+/** Parses a program's output as JSON. Returns undefined for other output, such as a plain-text error. */
 export function readJson(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -122,7 +121,7 @@ function killGroup(pid: number | undefined, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch (error) {
-    // The group has ended by itself between the decision and the signal.
+    // ESRCH means that the process group has already exited.
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
   }
 }

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from "node:path";
 import { EnvironmentError } from "../schema/errors.ts";
 import { exists } from "./files.ts";
 
-/** What the codes of the system mean, and the remedies. */
+/** The explanation and suggested fix for each file system error code. */
 const reasons: Readonly<Record<string, readonly [reason: string, fix: string]>> = {
   EACCES: ["permission denied", "Give this user permission, or name another folder."],
   EPERM: ["the operation is not permitted", "Change its permissions, or name another folder."],
@@ -25,9 +25,9 @@ const actions: Readonly<Record<string, string>> = {
 };
 
 /**
- * Says an error of the file system in words: what failed, where, why, and what to do.
+ * Converts a file system error to a readable error with the operation, the path, the reason and a suggested fix.
  *
- * @param fix The remedy, where the caller knows a better one
+ * @param fix A more specific fix to suggest instead of the default
  * @returns undefined for any other error
  */
 export function fileError(error: unknown, fix?: string): EnvironmentError | undefined {
@@ -40,11 +40,11 @@ export function fileError(error: unknown, fix?: string): EnvironmentError | unde
 }
 
 /**
- * For work that takes long before it writes its first file.
+ * Checks that a folder is writable, so that a long task can fail before it starts instead of at its first write.
  *
- * @param folder It need not exist yet
- * @param fix What to do where it cannot be written
- * @throws EnvironmentError when no file can be made in it
+ * @param folder The folder, which need not exist yet
+ * @param fix The fix to suggest if the folder is not writable
+ * @throws EnvironmentError if no file can be created in the folder
  */
 export async function requireWritable(folder: string, fix: string): Promise<void> {
   let nearest = resolve(folder);

@@ -1,6 +1,8 @@
 import { access } from "node:fs/promises";
 
-/** Waits for `reading`; gives `value` when the file, folder or program does not exist. Any other error is thrown. */
+/**
+ * Returns the result of `reading`, or `value` if the file, folder or program does not exist. Rethrows any other error.
+ */
 export async function ifMissing<T, V>(reading: Promise<T>, value: V): Promise<T | V> {
   return await reading.catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return value;
@@ -8,7 +10,7 @@ export async function ifMissing<T, V>(reading: Promise<T>, value: V): Promise<T 
   });
 }
 
-/** True for a path with a file or folder. */
+/** Returns true if a file or folder exists at the path. */
 export const exists = (path: string): Promise<boolean> =>
   ifMissing(
     access(path).then(() => true),

@@ -5,14 +5,14 @@ import { type ExecOptions, exec } from "./exec.ts";
 import type { ToolSpec, VersionProbe } from "./tool-spec.ts";
 import { describeRange, isAccepted } from "./version-range.ts";
 
-/** Result of looking for a tool on PATH. */
+/** The result of searching PATH for a tool. */
 export type Found =
   | { readonly programs: Readonly<Record<string, string>>; readonly version: string; readonly reason?: undefined }
   | { readonly programs: undefined; readonly reason: string };
 
 /**
- * Looks through PATH, the system's own folders and those the table names for one folder that holds all programs of a
- * tool in an accepted version. Programs of different folders are never mixed: they might not fit together.
+ * Searches PATH, the system folders and the tool's extra folders for one folder that contains all of the tool's
+ * programs in an accepted version. Programs from different folders are never mixed, because they might be incompatible.
  */
 export async function findOnPath(
   spec: Omit<ToolSpec, "version">,
@@ -43,7 +43,7 @@ export async function findOnPath(
   return { programs: undefined, reason: reasons.length > 0 ? reasons.join("; ") : `${name} is not on PATH` };
 }
 
-/** {@link findOnPath} for a single program. */
+/** Like {@link findOnPath}, but for a single program. */
 export async function findProgram(
   probe: VersionProbe,
   environment: NodeJS.ProcessEnv,
@@ -57,16 +57,16 @@ const said = (stderr: string) => {
   return first ? `; its output was: ${first}` : "";
 };
 
-/** The folders a tool is looked for in. */
+/** Returns the folders to search for a tool. */
 export function searchPath({ folders = [] }: Pick<ToolSpec, "folders">, environment: NodeJS.ProcessEnv): string[] {
   const own = (environment.PATH ?? "").split(delimiter).filter((folder) => folder !== "");
-  // Users who are not root seldom have these on PATH, though servers live there.
+  // Daemons are installed in these folders, but non-root users seldom have them on PATH.
   const system = process.platform === "linux" && own.length > 0 ? ["/usr/local/sbin", "/usr/sbin", "/sbin"] : [];
   const extra = folders.map((folder) => folder.replace(/^~/, environment.HOME ?? homedir()));
   return [...new Set([...own, ...system, ...extra])];
 }
 
-/** True for a file that this user may execute. */
+/** Returns true if the path is a file that this user can execute. */
 export async function isExecutable(path: string): Promise<boolean> {
   try {
     await access(path, constants.X_OK);

@@ -5,10 +5,13 @@ import { dirname, join, resolve } from "node:path";
 import { EnvironmentError } from "../schema/errors.ts";
 import { ifMissing } from "./files.ts";
 
-/** Free disk space, in bytes, below which nothing is downloaded, built or started. */
+/** The minimum free disk space for downloading, building or starting anything, in bytes. */
 export const minimumFreeBytes = 2 * 1024 ** 3;
 
-/** The two folders that all other paths are below; they have to be known before {@link OrreryHome} sets its fields. */
+/**
+ * The two base folders of all other paths. They are in a base class because they must be set before the field
+ * initializers of {@link OrreryHome} run.
+ */
 class HomeFolders {
   /** `ORRERY_HOME`, default `~/.orrery`. */
   readonly root: string;
@@ -22,38 +25,38 @@ class HomeFolders {
 }
 
 /**
- * Every path Orrery writes to. Two homes are two worlds that do not see each other; they may share one cache, which
- * holds only what can be made again. Making an object of this class touches no file.
+ * The paths that Orrery writes to. Different homes are isolated from each other, but may share a cache, which contains
+ * only reproducible files. The constructor does not access the file system.
  *
  * @example
  * const home = OrreryHome.fromEnvironment();
  * await home.prepare();
  */
 export class OrreryHome extends HomeFolders {
-  /** Finished tools, one folder each. */
+  /** The installed tools, each in a separate folder. */
   readonly tools = join(this.cache, "tools");
-  /** Downloads under way. */
+  /** The downloads in progress. */
   readonly downloads = join(this.cache, "downloads");
-  /** The private state of the package manager. */
+  /** Orrery's private apt state. */
   readonly apt = join(this.cache, "apt");
-  /** Unpacked package sets. */
+  /** The unpacked sets of distribution packages. */
   readonly sysroots = join(this.cache, "sysroots");
-  /** Go's module and build caches, unless the user has set others. */
+  /** Go's module and build caches, unless the user has configured other locations. */
   readonly go = join(this.cache, "go");
   readonly locks = join(this.cache, "locks");
-  /** Archives of images, and what builds them. */
+  /** The image archives and their build files. */
   readonly images = join(this.cache, "images");
   /** One empty file for each node on which link faults have worked since it booted. */
   readonly linkTrials = join(this.cache, "link-trials");
   readonly clusters = join(this.root, "clusters");
-  /** `PULUMI_HOME`. */
+  /** The value of `PULUMI_HOME`. */
   readonly pulumi = join(this.root, "pulumi");
-  /** The folder behind `PULUMI_BACKEND_URL`. */
+  /** The folder that `PULUMI_BACKEND_URL` points to. */
   readonly state = join(this.root, "state");
-  /** `PULUMI_CONFIG_PASSPHRASE_FILE`; made by {@link OrreryHome.ensurePassphrase}. */
+  /** The value of `PULUMI_CONFIG_PASSPHRASE_FILE`. {@link OrreryHome.ensurePassphrase} creates the file. */
   readonly passphrase = join(this.root, "passphrase");
 
-  /** The home the environment names. */
+  /** Returns the home that `ORRERY_HOME` and `ORRERY_CACHE` specify. */
   static fromEnvironment(env: NodeJS.ProcessEnv = process.env): OrreryHome {
     return new OrreryHome({
       root: env.ORRERY_HOME || join(homedir(), ".orrery"),
@@ -62,7 +65,7 @@ export class OrreryHome extends HomeFolders {
   }
 
   /**
-   * Makes root and cache and checks that both can be written.
+   * Creates the root and cache folders, and checks that both are writable.
    *
    * @throws EnvironmentError naming the folder, the reason and the variable to set
    */
@@ -72,10 +75,10 @@ export class OrreryHome extends HomeFolders {
   }
 
   /**
-   * Makes the passphrase of the local Pulumi state if there is none: 32 random bytes, readable by the user alone.
-   * If several processes do so at the same time, one wins and all use its passphrase.
+   * Creates the passphrase for the local Pulumi state if there is none. It is 32 random bytes that only the user can
+   * read. If several processes create it concurrently, one wins and all use its passphrase.
    *
-   * @returns the file's path
+   * @returns the path of the passphrase file
    */
   async ensurePassphrase(): Promise<string> {
     if (await holdsText(this.passphrase)) return this.passphrase;
@@ -98,10 +101,11 @@ export class OrreryHome extends HomeFolders {
 }
 
 /**
- * For whatever is about to download, build or start something. Commands that only look or delete run on a full disk too.
+ * Checks the free disk space before a download, build or start. Commands that only read or delete skip this check, so
+ * that they work on a full disk.
  *
- * @param path A folder, which need not exist yet: the nearest one above it that does is measured.
- * @throws EnvironmentError when fewer than `bytes` are free on its disk
+ * @param path A folder. If it does not exist yet, its nearest existing ancestor is measured.
+ * @throws EnvironmentError if fewer than `bytes` are free
  */
 export async function requireDiskSpace(path: string, bytes: number = minimumFreeBytes): Promise<void> {
   const free = await freeBytes(path);
@@ -113,7 +117,7 @@ export async function requireDiskSpace(path: string, bytes: number = minimumFree
   );
 }
 
-/** Free bytes for this user on the disk of `path` or of the nearest folder above it that exists. */
+/** Returns the bytes available to this user on the disk of `path`, or of its nearest existing ancestor. */
 export async function freeBytes(path: string): Promise<number> {
   for (let folder = resolve(path); ; folder = dirname(folder)) {
     try {

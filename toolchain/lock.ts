@@ -5,42 +5,48 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ifMissing } from "./files.ts";
 
-/** The file in a lock's folder that says whose it is. */
+/** The file in a lock folder that identifies the owner. */
 const ownerFile = "owner.json";
 
 interface Owner {
   readonly token: string;
   readonly pid: number;
-  /** When the process started, in the kernel's words; tells a reused process id from the owner. */
+  /**
+   * The process start time, as reported by the kernel. It distinguishes the owner from a process that reuses its PID.
+   */
   readonly started: string;
   readonly host: string;
 }
 
-/** Settings of one lock. */
+/** The options for acquiring a lock. */
 export interface LockOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Called once when another process holds the lock, with words for it: process, host, and the lock's path. */
+  /**
+   * Called once if another process holds the lock. The argument describes the holder's process, its host and the lock
+   * path.
+   */
   readonly onWait?: (holder: string) => void;
 }
 
-/** So often a holder touches its lock. */
+/** The interval at which a holder refreshes its lock's modification time, in milliseconds. */
 const touchMs = 5_000;
-/** A lock of another host that nobody has touched for so long is of a process that is gone. */
+/** A lock from another host is considered abandoned if it has not been refreshed for this many milliseconds. */
 const abandonedMs = 300_000;
 
 /**
- * Runs `body` while no other process, and nothing else in this one, holds the lock `path`. Waits as long as it takes.
+ * Runs `body` while holding the lock at `path`, which is exclusive both across and within processes. Waits indefinitely
+ * for the lock.
  *
- * The lock is a folder that holds its owner's name and is renamed into place: renaming onto a folder that is not
- * empty fails, so there is one winner, and a lock is never seen without an owner. The lock of a process that has died
- * is renamed to a name made of its token, which can succeed only once, so two processes that both find it stale cannot
- * take each other's fresh lock away. Processes of other hosts, such as containers that share a cache, cannot be seen:
- * a holder touches its lock while it lives.
+ * The lock is a folder that contains its owner's identity and is renamed into place. Renaming onto a non-empty folder
+ * fails, so there is one winner, and a lock always has an owner. A stale lock is renamed to a name derived from its
+ * token. That rename succeeds only once, so two processes that both find the lock stale cannot remove each other's new
+ * lock. Processes on other hosts, such as containers that share a cache, are not visible, so a holder refreshes its
+ * lock periodically.
  */
 export async function withLock<T>(path: string, body: () => Promise<T>, options: LockOptions = {}): Promise<T> {
   const token = await acquire(path, options);
   const touching = setInterval(() => {
-    touch(path).catch(() => {}); // the next one is soon
+    touch(path).catch(() => {}); // A failure is ignored, because the next refresh follows soon.
   }, touchMs).unref();
   try {
     return await body();
@@ -56,7 +62,8 @@ async function touch(lock: string): Promise<void> {
 }
 
 async function release(path: string, token: string): Promise<void> {
-  if ((await readOwner(path))?.token !== token) return; // this machine slept so long that another took the lock over
+  // This machine was suspended for so long that another host took over the lock.
+  if ((await readOwner(path))?.token !== token) return;
   const away = `${path}.released-${token}`;
   await rename(path, away);
   await rm(away, { recursive: true });
@@ -77,7 +84,7 @@ async function acquire(path: string, options: LockOptions): Promise<string> {
   try {
     for (;;) {
       options.signal?.throwIfAborted();
-      await touch(mine); // it may have waited for long
+      await touch(mine); // Refresh the modification time, because the wait may have been long.
       if (await moved(mine, path)) return owner.token;
       const holder = await readOwner(path);
       if (holder === undefined) continue;
@@ -116,13 +123,17 @@ async function readOwner(path: string): Promise<Owner | undefined> {
 
 async function isStale(path: string, owner: Owner): Promise<boolean> {
   if (owner.host !== hostname()) {
-    const touched = await stat(join(path, ownerFile)).catch(() => undefined); // released meanwhile
+    // The lock may have been released in the meantime.
+    const touched = await stat(join(path, ownerFile)).catch(() => undefined);
     return touched !== undefined && Date.now() - touched.mtimeMs > abandonedMs;
   }
   return (await startOf(owner.pid)) !== owner.started;
 }
 
-/** The start time of a process, `alive` where the system does not tell it, empty when there is no such process. */
+/**
+ * Returns the start time of a process, `alive` if the platform does not provide it, or an empty string if the process
+ * does not exist.
+ */
 async function startOf(pid: number): Promise<string> {
   try {
     process.kill(pid, 0);
@@ -134,11 +145,11 @@ async function startOf(pid: number): Promise<string> {
   const [text, boot] = await ifMissing(Promise.all(files), []);
   if (text === undefined || boot === undefined) return "";
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  // A killed process whose parent has not collected it holds no lock any more.
+  // A zombie process no longer holds its lock.
   return fields[0] === "Z" ? "" : `${boot.trim()}/${fields[19]}`;
 }
 
-/** Tokens of broken locks are kept for an hour, far longer than anybody can still act on having read one. */
+/** Deletes stale locks an hour after they were renamed. By then, no process can still be acting on their tokens. */
 async function removeOldStale(path: string): Promise<void> {
   const folder = dirname(path);
   for (const name of await readdir(folder)) {

@@ -5,9 +5,9 @@ const verdicts = new Map<string, Promise<string | undefined>>();
 let probeHost = probe;
 let agent: EnvHttpProxyAgent | undefined;
 
-/** A host did not answer, or the answer was not the file. */
+/** Thrown if a host does not respond, or does not return the requested file. */
 export class NetworkError extends Error {
-  /** True when asking again can help. */
+  /** True if a retry may succeed. */
   readonly isPassing: boolean;
 
   constructor(message: string, options: ErrorOptions & { readonly isPassing?: boolean } = {}) {
@@ -18,10 +18,10 @@ export class NetworkError extends Error {
 }
 
 /**
- * Asks whether a host answers at all, once per process: later calls, also for ten tools at the same moment, get the
- * first answer. Hosts asked about together are waited for together, five seconds at most.
+ * Checks whether a host responds. Each origin is probed once per process, and concurrent and later calls share the
+ * result. A probe takes at most five seconds.
  *
- * @returns why it cannot be reached, or `undefined` when it can
+ * @returns the reason why the host is unreachable, or `undefined` if it is reachable
  */
 export async function unreachable(origin: string): Promise<string | undefined> {
   const reason = offline();
@@ -34,16 +34,16 @@ export async function unreachable(origin: string): Promise<string | undefined> {
   return await verdict;
 }
 
-/** Says that the user wants nothing to be downloaded; undefined where that is not so. */
+/** Returns a message if the user has disabled downloads with ORRERY_OFFLINE, and undefined otherwise. */
 export function offline(): string | undefined {
   const { ORRERY_OFFLINE: value = "" } = process.env;
   return ["", "0", "false", "no"].includes(value) ? undefined : `ORRERY_OFFLINE=${value} is set`;
 }
 
 /**
- * Forgets what {@link unreachable} found out; for tests.
+ * Clears the cached results of {@link unreachable}, for tests.
  *
- * @param stub Replaces the request to each host until the next call
+ * @param stub Replaces the probe request until the next call
  */
 export function forgetReachability(stub = probe): void {
   verdicts.clear();
@@ -51,9 +51,9 @@ export function forgetReachability(stub = probe): void {
 }
 
 /**
- * A GET through the user's proxy settings.
+ * Sends a GET request using the user's proxy settings. A response with any status is returned.
  *
- * @throws NetworkError when no answer comes; an answer of any status is returned
+ * @throws NetworkError if the host does not respond
  */
 export async function get(
   url: string,

@@ -2,10 +2,14 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { exec } from "./exec.ts";
 
-/** Tries a writable overlay on the file system of `folder`, in a mount namespace that ends with the try. */
+/**
+ * Returns true if the file system of `folder` supports a writable overlay. The test runs in a temporary mount
+ * namespace.
+ */
 export async function takesOverlay(folder: string): Promise<boolean> {
   await mkdir(folder, { recursive: true });
-  const probe = await mkdtemp(join(folder, "overlay-probe-")); // another command may try at the same time
+  // The name is unique because another command may run this test concurrently.
+  const probe = await mkdtemp(join(folder, "overlay-probe-"));
   const at = (name: string) => join(probe, name);
   for (const name of ["lower", "upper", "work", "merged"]) await mkdir(at(name), { recursive: true });
   await writeFile(at("lower/file"), "lower");

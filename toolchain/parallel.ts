@@ -1,13 +1,13 @@
 import { availableParallelism } from "node:os";
 
-/** Begins a piece of work. It gets a signal that ends it when another piece has failed. */
+/** Starts a task. The task receives a signal that is aborted if another task fails. */
 export type Start = <Result>(work: (signal: AbortSignal) => Promise<Result>) => Promise<Result>;
 
 /**
- * Carries out a plan whose pieces go on beside each other: each begins when it is started, and waits itself for those that
- * it needs. When one fails, the others are ended, and the end of all is waited for.
+ * Runs a plan that starts concurrent tasks. Each task runs immediately and awaits its own dependencies. If one task
+ * fails, the others are aborted. Returns only after all tasks have settled.
  *
- * @throws the first failure: the others are its consequence
+ * @throws the first failure, because later failures are its consequences
  */
 export async function sideBySide<Result>(
   signal: AbortSignal | undefined,
@@ -21,23 +21,23 @@ export async function sideBySide<Result>(
     const result = work(either);
     result.catch((error: unknown) => {
       failures.push(error);
-      // The other pieces report the reason of the abort as their own, so the reason must not be this error.
+      // The other tasks rethrow the abort reason, so using this error as the reason would report it several times.
       failed.abort(new Error("canceled because another step failed"));
     });
     works.push(result);
     return result;
   };
   const planned = start(() => plan(start));
-  for (const work of works) await Promise.allSettled([work]); // the plan starts more of them
+  for (const work of works) await Promise.allSettled([work]); // The plan may add tasks to the array during this loop.
   signal?.throwIfAborted();
   if (failed.signal.aborted) throw failures[0];
   return await planned;
 }
 
-/** A compiler takes up to this much memory. */
+/** The peak memory use of one compiler process, in bytes. */
 const compilerBytes = 2 * 1024 ** 3;
 
-/** True where two kinds of compilers can work at once, each with all processors. */
+/** Returns true if there is enough memory to run two kinds of compilers concurrently, each on all processors. */
 export function hasRoomForTwoCompilers(memory: number = process.availableMemory()): boolean {
   return memory >= 2 * availableParallelism() * compilerBytes;
 }

@@ -1,41 +1,43 @@
-/** Unit of `total` and `done`. */
+/** The unit of `total` and `done`. */
 export type ProgressUnit = "bytes" | "packages" | "modules";
 
 /**
- * Receives reports of long work. The command line draws it; a task that has been started ends in `done` or `fail`,
- * exactly once. Tasks are told apart by their name, for example `build kubernetes`.
+ * Receives progress reports from long-running tasks, for display by the CLI. Every started task ends with exactly one
+ * call to `done` or `fail`. Tasks are identified by name, for example `build kubernetes`.
  */
 export interface Progress {
   start(task: string, size?: ProgressSize): void;
   update(task: string, step: ProgressStep): void;
   done(task: string, detail?: string): void;
   fail(task: string, reason: string): void;
-  /** Something the user should know that is no failure, for example a corrupt file that is made again. */
+  /** Reports an informational message, for example that a corrupt file is being recreated. */
   note(message: string): void;
 }
 
-/** Progress reports of long work, and a signal to end it early. */
+/** The progress reporter and abort signal for a long-running operation. */
 export interface WorkOptions {
   readonly progress?: Progress | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Amount of work, where it is known. */
+/** The total amount of work, if known. */
 export interface ProgressSize {
   readonly total?: number | undefined;
   readonly unit?: ProgressUnit | undefined;
 }
 
-/** Progress of a task. */
+/** A progress update for a task. */
 export interface ProgressStep extends ProgressSize {
   readonly done: number;
-  /** Milliseconds until the end, estimated from the speed so far; absent until there is something to go by. */
+  /**
+   * The estimated remaining time in milliseconds, based on the speed so far. It is absent until there is enough data.
+   */
   readonly etaMs?: number | undefined;
-  /** The item being worked on, for example the package that compiles. */
+  /** The current item, for example the package being compiled. */
   readonly detail?: string;
 }
 
-/** Reports nothing. */
+/** A reporter that discards all progress. */
 export const silentProgress: Progress = {
   start() {},
   update() {},
@@ -45,9 +47,10 @@ export const silentProgress: Progress = {
 };
 
 /**
- * Does the work of a task and reports how it ends; of an error the first line, since whoever catches it has the rest.
+ * Runs a task and reports its start and outcome. Only the first line of an error is reported, because the error is also
+ * rethrown.
  *
- * @param detail What to add to the report of its end
+ * @param detail Returns extra text for the completion report
  */
 export async function runTask<Result>(
   progress: Progress,
@@ -66,7 +69,10 @@ export async function runTask<Result>(
   }
 }
 
-/** One plain line per event and at most one per ten seconds of the same task: for logs and CI. */
+/**
+ * Returns a plain-text reporter for logs and CI. It writes one line per event, and at most one update per task every
+ * ten seconds.
+ */
 export function lineProgress(write: (line: string) => void): Progress {
   const last = new Map<string, number>();
   return {
@@ -88,10 +94,10 @@ export function lineProgress(write: (line: string) => void): Progress {
 }
 
 /**
- * Starts a clock that estimates the milliseconds left by the work done since; `undefined` in the first second and when nothing
- * has moved.
+ * Returns a function that estimates the remaining milliseconds from the progress since the start. The function returns
+ * `undefined` during the first second and until there is progress.
  *
- * @param offset Work that was there before the clock started, for example bytes of a resumed download
+ * @param offset The work completed before the start, for example the bytes of a resumed download
  */
 export function startEta(offset = 0, startedAt = Date.now()) {
   return (done: number, total: number, now = Date.now()): number | undefined => {

@@ -1,17 +1,17 @@
 import http from "node:http";
 
-/** Addresses of local clusters' nodes, the half of 198.19.0.0/16 that no cluster uses for Services. */
+/** The address range of local cluster nodes. It is the half of 198.19.0.0/16 that is not used for Services. */
 export const localNodes = "198.19.128.0/17";
-/** Networks of one site, where other clusters' API servers are. */
+/** The private address ranges, in which the API servers of other clusters are usually located. */
 const privateNetworks = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"];
 const neverProxied = ["localhost", "127.0.0.1", "::1", localNodes, ...privateNetworks];
 
 /**
- * Variables that let programs reach this machine and clusters near it without the user's proxy. Everything else still
- * goes through the proxy.
+ * Returns environment variables that bypass the user's proxy for this machine and for clusters on private networks. All
+ * other traffic still uses the proxy.
  *
- * Pulumi's processes talk to each other over the loopback interface, and look for a proxy there as well. Go reads the
- * first variable, most other programs the second. gRPC prefers one of its own.
+ * Pulumi's processes communicate over the loopback interface, and would use a proxy there too. Go reads `NO_PROXY`,
+ * most other programs read `no_proxy`, and gRPC prefers `no_grpc_proxy`.
  */
 export function besideProxy({
   NO_PROXY,
@@ -23,19 +23,22 @@ export function besideProxy({
     NO_PROXY: withNear(NO_PROXY || no_proxy),
     no_proxy: withNear(no_proxy || NO_PROXY),
     ...(no_grpc_proxy ? { no_grpc_proxy: withNear(no_grpc_proxy) } : {}),
-    ...(NODE_USE_ENV_PROXY ? { NODE_USE_ENV_PROXY: "0" } : {}), // Node knows no networks in these lists
+    ...(NODE_USE_ENV_PROXY ? { NODE_USE_ENV_PROXY: "0" } : {}), // Node.js does not support CIDR ranges in these lists.
   };
 }
 
-/** `*` stands for all hosts, but not to gRPC. */
+/**
+ * Appends the local hosts to a no-proxy list. This is done even if the list is `*`, because gRPC does not support that
+ * wildcard.
+ */
 function withNear(hosts = ""): string {
   const listed = hosts.split(",").map((host) => host.trim());
   return [...new Set([...listed, ...neverProxied])].filter((host) => host !== "").join(",");
 }
 
 /**
- * Has this process make its own requests directly where Node would send them through the proxy (NODE_USE_ENV_PROXY):
- * they go to clusters. Downloads ask for the proxy themselves.
+ * Disables the global proxy that NODE_USE_ENV_PROXY enables, because this process sends its requests to clusters.
+ * Downloads configure the proxy explicitly.
  */
 export function requestDirectly({ NODE_USE_ENV_PROXY, ...proxies }: NodeJS.ProcessEnv = process.env): void {
   if (NODE_USE_ENV_PROXY === "1") http.setGlobalProxyFromEnv?.({ ...proxies, NO_PROXY: "*", no_proxy: "*" });

@@ -7,34 +7,36 @@ import { besideProxy } from "./proxy.ts";
 import { pruneWhenComplete, type ResolveOptions, resolveTools, type Tools } from "./toolchain.ts";
 import { compareVersions, isAccepted, type VersionRange } from "./version-range.ts";
 
-/** Everything `pulumi` needs to act on the stacks of one home. */
+/** The environment that `pulumi` needs to manage the stacks of an Orrery home. */
 export interface PulumiEnvironment {
-  /** Variables to merge over `process.env`, PATH included. */
+  /** The variables to merge over `process.env`, including PATH. */
   readonly env: Readonly<Record<string, string>>;
-  /** Absolute path of the Kubernetes plugin's program. */
+  /** The absolute path of the Kubernetes plugin executable. */
   readonly pluginPath: string;
-  /** The plugin's version or origin, in a few words. */
+  /** A short description of the plugin's version or origin. */
   readonly pluginText: string;
 }
 
 type Plugin = Pick<PulumiEnvironment, "pluginPath" | "pluginText">;
 
 const program = "pulumi-resource-kubernetes";
-/** Installed plugins are used from the version on that is built here. */
+/** The accepted versions of an installed plugin. The minimum is the version that Orrery builds from source. */
 const accepted: VersionRange = { min: "4.25.0", below: "5.0.0" };
 
-/** Address of Pulumi's backend with the stacks of a home. */
+/** Returns the URL of the Pulumi backend that stores the stacks of an Orrery home. */
 export const backendUrl = (home: OrreryHome, environment: NodeJS.ProcessEnv = process.env): string =>
   environment.ORRERY_BACKEND_URL || `file://${home.state}`;
 
 /**
- * Sets Pulumi up for a home: backend in a folder or at `ORRERY_BACKEND_URL`, passphrase file, and the Kubernetes plugin.
- * The plugin comes from this machine, else from Pulumi's release, else from its Go module. It goes on PATH, where Pulumi
- * takes it in any version: a stack asks for the one it was deployed with.
+ * Sets up Pulumi for an Orrery home: the backend (a folder or `ORRERY_BACKEND_URL`), the passphrase file and the
+ * Kubernetes plugin. An installed plugin is preferred, then Pulumi's release, then a build from source. The plugin is
+ * put on PATH, where Pulumi accepts any version. Otherwise, a stack would require the version that it was deployed
+ * with.
  *
- * `PULUMI_CONFIG_PASSPHRASE` is taken out of the environment: Pulumi would read it, even empty, in place of the file.
+ * `PULUMI_CONFIG_PASSPHRASE` is removed from the environment, because Pulumi would use it instead of the file even if
+ * it is empty.
  *
- * @param tools Result of `resolveTools` with `pulumiTools`
+ * @param tools The result of `resolveTools` for `pulumiTools`
  */
 export async function pulumiEnvironment(
   home: OrreryHome,
@@ -57,7 +59,7 @@ export async function pulumiEnvironment(
   return { env, ...plugin };
 }
 
-/** Finds or makes the Kubernetes plugin. */
+/** Finds or installs the Kubernetes plugin. */
 export async function kubernetesPlugin(home: OrreryHome, options: ResolveOptions = {}): Promise<Plugin> {
   const installed = await installedKubernetesPlugin(home, options.environment);
   if (installed !== undefined) {
@@ -69,13 +71,13 @@ export async function kubernetesPlugin(home: OrreryHome, options: ResolveOptions
   return { pluginPath: made.path(program), pluginText: isBuilt ? "built from source" : "official release" };
 }
 
-/** The plugin that is on PATH or in a folder of Pulumi's; reads only. */
+/** Returns the Kubernetes plugin on PATH or in a Pulumi plugin folder, if any. Changes nothing. */
 export async function installedKubernetesPlugin(
   home: OrreryHome,
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<Plugin | undefined> {
   for (const folder of (environment.PATH ?? "").split(delimiter)) {
-    // In a shell with `orrery env` the one that was made here is on PATH, maybe by an earlier version.
+    // Skip Orrery's cached plugin, which `orrery env` puts on PATH and which may come from an earlier version.
     if (folder === "" || folder.startsWith(home.tools)) continue;
     const pluginPath = join(folder, program);
     if (await isExecutable(pluginPath)) return { pluginPath, pluginText: "on PATH" };
@@ -87,7 +89,7 @@ export async function installedKubernetesPlugin(
   return newest && { pluginPath: newest.path, pluginText: newest.version };
 }
 
-/** Whole plugins of accepted versions in a folder of Pulumi's. */
+/** Returns the completely downloaded plugins with an accepted version in a Pulumi plugin folder. */
 async function pluginsIn(folder: string): Promise<{ readonly path: string; readonly version: string }[]> {
   const names: string[] = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT" || error.code === "ENOTDIR" || error.code === "EACCES") return [];
@@ -96,7 +98,7 @@ async function pluginsIn(folder: string): Promise<{ readonly path: string; reado
   const found: { path: string; version: string }[] = [];
   for (const name of names) {
     const version = /^resource-kubernetes-v(\d+\.\d+\.\d+)$/.exec(name)?.[1];
-    // Pulumi leaves this file beside a folder whose download has not ended.
+    // Pulumi leaves a `.partial` file next to a folder whose download is incomplete.
     if (version === undefined || !isAccepted(version, accepted) || names.includes(`${name}.partial`)) continue;
     const path = join(folder, name, program);
     if (await isExecutable(path)) found.push({ path, version });

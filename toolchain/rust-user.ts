@@ -3,21 +3,22 @@ import { delimiter, join } from "node:path";
 import { type ExecOptions, exec } from "./exec.ts";
 import { isExecutable } from "./find-program.ts";
 
-/** The folder of rustup's programs, below that of the user. */
+/** The folder of rustup's programs, relative to the user's home folder. */
 const inHome = ".cargo/bin";
 
-/** Whom cargo runs as. */
+/** The user and environment that cargo runs with. */
 export interface RustUser extends Required<Pick<ExecOptions, "env">>, Pick<ExecOptions, "uid" | "gid"> {
-  /** Home folder of the user who called sudo, whose cargo it is; absent where it is this user's own. */
+  /** The home folder of the user who invoked sudo. It is absent if cargo runs as the current user. */
   readonly home?: string;
 }
 
 /**
- * rustup installs Rust for one user, below the home folder. Under sudo, which takes that off PATH, cargo runs as the user
- * who called it: there it finds its toolchain, and no file of root's is left.
+ * Returns the user and environment for running cargo. rustup installs Rust in a user's home folder, which sudo removes
+ * from PATH. Under sudo, cargo therefore runs as the invoking user, so that it finds its toolchain and leaves no
+ * root-owned files.
  */
 export async function rustUser(environment: NodeJS.ProcessEnv): Promise<RustUser> {
-  // A panic in rustup, cargo or a build script is told in its own words; the frames below it help nobody here.
+  // If rustup, cargo or a build script panics, the message is enough and a backtrace would only add noise.
   const env = { ...environment, RUST_BACKTRACE: "0" };
   const { SUDO_UID: uid = "0", HOME = homedir() } = environment;
   if (process.getuid?.() !== 0 || uid === "0") return { env };

@@ -2,8 +2,11 @@ import { basename, dirname } from "node:path";
 
 const above = dirname(import.meta.dirname);
 
-/** True in the installed package, which has its compiled code in `dist`. The folder is npm's: nothing is written there. */
+/**
+ * True when running from the installed npm package, whose compiled code is in `dist`. Orrery never writes to that
+ * package folder.
+ */
 export const isInstalled = basename(above) === "dist";
 
-/** Folder with the sources that images and tools are built from: the checkout, or the installed package. */
+/** The folder with the sources for images and tools. It is either the checkout or the installed package. */
 export const sourceRoot = isInstalled ? dirname(above) : above;

@@ -6,15 +6,15 @@ import type { OrreryHome } from "./home.ts";
 import { distribution, shortHash } from "./install/packages.ts";
 import { forPlatform, type GoBuild, linkerFlags, ownSources, type ToolContext, type ToolSpec } from "./tool-spec.ts";
 
-/** The ways to make a tool that its entry in the table names, in the order in which they are tried. */
+/** Returns the installation methods that a tool supports, in the order in which they are tried. */
 export function waysOf({ release, condaForge, build, packages }: ToolSpec): Manifest["source"][] {
   const ways = { release, "conda-forge": condaForge, build, package: packages };
   return madeFrom.filter((way) => ways[way] !== undefined);
 }
 
 /**
- * The folder of the cache for one way to make a tool. Its name holds a hash over everything that decides the content,
- * so a folder never has to be judged: it is the right one or another one.
+ * Returns the cache folder for a tool and an installation method. The name includes a hash of all inputs that determine
+ * the content, so a cached folder is never outdated.
  */
 export async function folderOf(
   context: Pick<ToolContext, "home" | "platform" | "sources">,
@@ -27,13 +27,16 @@ export async function folderOf(
   if (source === "conda-forge") words.push(...Object.keys(spec.condaForge?.packages ?? {}), ...spec.programs);
   if (source === "build") for (const build of spec.build ?? []) words.push(await buildKey(context.sources, build));
   if (source === "package") {
-    // Wrappers hold absolute paths, and what is missing on a system is the system's own matter.
+    // Wrappers contain absolute paths, and the unpacked dependencies vary by system.
     words.push(spec.packages?.debian ?? "", distribution(), context.home.tools);
   }
   return join(context.home.tools, `${name}-${source}-${shortHash(words)}`);
 }
 
-/** Compiler flags and packages that are left out are no reason to build a tool again where it is. */
+/**
+ * Returns the cache key of a Go build. Compiler flags and substitute packages are excluded, because changing them does
+ * not justify a rebuild.
+ */
 async function buildKey(sources: string, build: GoBuild): Promise<string> {
   const hash = createHash("sha256");
   const module = join(sources, build.module);
@@ -49,12 +52,12 @@ async function buildKey(sources: string, build: GoBuild): Promise<string> {
   return hash.digest("hex");
 }
 
-/** True for files of ours that a build reads: sources and data embedded in them, not tests or texts. */
+/** Returns true for files that affect a build, which are sources and embedded data but not tests or documentation. */
 function isCompiled(name: string): boolean {
   return !name.endsWith("_test.go") && !name.endsWith(".md");
 }
 
-/** Removes builds of earlier sources that nobody has made for a day, all but the newest three. */
+/** Removes cached builds of a tool that are more than a day old, but always keeps the newest three. */
 export async function removeSuperseded(home: OrreryHome, name: string): Promise<void> {
   const builds: { folder: string; madeAt: number }[] = [];
   for (const entry of await readdir(home.tools)) {

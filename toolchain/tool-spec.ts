@@ -3,129 +3,148 @@ import type { OrreryHome } from "./home.ts";
 import type { Progress } from "./progress.ts";
 import type { VersionRange } from "./version-range.ts";
 
-/** A platform in Node's words. */
+/** A platform, as Node.js names it. */
 export type Platform = "linux-x64" | "linux-arm64" | "darwin-x64" | "darwin-arm64" | "win32-x64";
 
-/** The question for a tool's version, and the versions of a copy on PATH that are accepted. */
+/** The command that prints a tool's version, and the version range that is accepted for a copy on PATH. */
 export interface VersionProbe extends VersionRange {
-  /** Program and arguments. */
+  /** The program and its arguments. */
   readonly command: readonly [program: string, ...args: string[]];
-  /** The first group is the version. */
+  /** The pattern whose first capture group is the version. */
   readonly pattern: RegExp;
 }
 
-/** One file with programs of a tool. `{os}`, `{amd64}` and `{x64}` stand for the names of a platform's parts. */
+/**
+ * A release file that contains programs of a tool. `{os}`, `{amd64}` and `{x64}` are placeholders for the operating
+ * system and architecture.
+ */
 export interface ReleaseFile {
   readonly url: string;
-  /** For an archive: path in it of each program; else the name of the program that the file is. */
+  /** For an archive, the path of each program inside it. For a single executable, the program name. */
   readonly programs: string | Readonly<Record<string, string>>;
-  /** Pinned digests; a platform without one is checked against the list upstream publishes beside the release. */
+  /** The pinned digests. On a platform without one, the file is verified against upstream's published checksums. */
   readonly sha256?: Partial<Record<Platform, string>>;
   /**
-   * The file with checksums beside the release: one bare digest, lines of `digest  name`, or GitHub's description of
-   * the release, which holds a digest per file.
+   * The URL of the release's checksums. The content is a single digest, lines of `digest name`, or a GitHub API release
+   * object with a digest per file.
    */
   readonly checksums: string;
   /** A second source of the digest, used if `checksums` is unavailable or does not list the file. */
   readonly fallbackChecksums?: string;
 }
 
-/** Puts the names of a platform's parts into a text of a {@link ReleaseFile}. */
+/** Substitutes the platform placeholders in a {@link ReleaseFile} URL or path. */
 export function forPlatform(text: string, platform: Platform): string {
   const [system = "", processor = ""] = platform.split("-");
   const amd64 = processor === "x64" ? "amd64" : processor;
   return text.replaceAll("{os}", system).replaceAll("{amd64}", amd64).replaceAll("{x64}", processor);
 }
 
-/** Packages of conda-forge for Linux on x64; it has hardly any of these programs for other systems. */
+/** The conda-forge packages of a tool, for Linux on x64. conda-forge has few of these programs for other platforms. */
 export interface CondaPackages {
   readonly version: string;
-  /** SHA-256 by name, version and build, as in the name of the package's file. */
+  /** The SHA-256 of each package, keyed by `<name>-<version>-<build>` as in the package's file name. */
   readonly packages: Readonly<Record<string, string>>;
 }
 
-/** One `go build`. */
+/** The settings of one `go build` command. */
 export interface GoBuild {
-  /** Folder of the module, seen from the project. */
+  /** The module's folder, relative to the project root. */
   readonly module: string;
   readonly package: string;
-  /** Name of the program it makes. */
+  /** The name of the built executable. */
   readonly output: string;
-  /** Further names of the same program. */
+  /** Additional names for the executable, which are created as symlinks. */
   readonly links?: readonly string[];
-  /** Flags for the linker, besides those that leave out what only debuggers read. */
+  /** Linker flags in addition to those that strip debug information. */
   readonly ldflags?: readonly string[];
-  /** Some of its code is C: a C compiler is needed too, and the program is linked statically. */
+  /** If true, the program contains C code, so it needs a C compiler and is linked statically. */
   readonly cgo?: true;
-  /** Build tags. */
+  /** The Go build tags. */
   readonly tags?: readonly string[];
   /**
-   * Patterns of the packages that are compiled with inlining; all when absent. The others are compiled in three quarters
-   * of the time. Builds of one module agree on it, or they would compile the packages they share twice.
+   * The patterns of the packages to compile with inlining. The default is all packages. Disabling inlining cuts compile
+   * time by a quarter. Builds of one module must use the same value, or their shared packages are compiled twice.
    */
   readonly inlined?: readonly string[];
-  /** Modules without their test helpers, and with the packages that are below `toolchain/stand-ins` in place of their own. */
+  /**
+   * The modules to patch. Their test helpers are removed, and their packages are replaced with the substitutes in
+   * `toolchain/stand-ins`.
+   */
   readonly standIns?: readonly string[];
-  /** Folders with sources of our own that go into it, seen from the project; default that of the package, if it is ours. */
+  /**
+   * The folders of Orrery's sources for this build, relative to the project root. The default is the package's folder
+   * if the package is part of Orrery.
+   */
   readonly sources?: readonly string[];
-  /** CPU seconds it took once, after the tools above it in the table, on a core of 2026; it determines the disk space to require. */
+  /**
+   * The CPU seconds that the build took on 2026 hardware, after the preceding tools in the table were built. It
+   * determines the required disk space.
+   */
   readonly cpuSeconds?: number;
-  /** The same with nothing compiled before, where that differs: official releases leave none of the libraries behind. */
+  /**
+   * The CPU seconds with an empty build cache, if different. The cache is empty if the preceding tools came from
+   * official releases.
+   */
   readonly cpuSecondsAlone?: number;
 }
 
-/** The linker's flags of a build: nobody debugs these programs. */
+/** Returns the linker flags of a build, which always strip debug information. */
 export const linkerFlags = ({ ldflags = [] }: GoBuild): string[] => ["-s", "-w", ...ldflags];
 
-/** Folders with sources of our own that go into a build, seen from the project. */
+/** Returns the folders of Orrery's sources for a build, relative to the project root. */
 export const ownSources = ({ module, package: path, sources }: GoBuild): readonly string[] =>
   sources ?? (path.startsWith(".") ? [join(module, path)] : []);
 
-/** The distribution's package that holds a tool. */
+/** The name of a tool's package in each distribution. */
 export interface PackageNames {
   readonly debian: string;
-  /** Named in errors on machines without apt. */
+  /** The Fedora package name, which is used only in error messages on machines without apt. */
   readonly fedora: string;
 }
 
-/** One tool: a set of programs that come from one place together. */
+/** A tool, which is a set of programs that are installed together from one source. */
 export interface ToolSpec {
   readonly version: string;
   readonly programs: readonly string[];
-  /** It runs on macOS too; the others belong to the local cluster, or into images. */
+  /**
+   * True if the tool also runs on macOS. Other tools are Linux-only, and are used in the local cluster or in images.
+   */
   readonly anySystem?: boolean;
-  /** Absent for programs of our own, which are never looked for on PATH. */
+  /** The version probe. It is absent for Orrery's programs, which are never looked up on PATH. */
   readonly probe?: VersionProbe;
-  /** The probe serves to check what was unpacked; a copy on PATH is not wanted. */
+  /** If true, a copy on PATH is never used, and the probe only verifies the installed tool. */
   readonly neverFromPath?: boolean;
-  /** Further folders to look in, after PATH; `~` is the user's home. */
+  /** Additional folders to search after PATH. `~` is the user's home folder. */
   readonly folders?: readonly string[];
-  /** Upstream's own. */
+  /** The files of the official upstream release. */
   readonly release?: readonly ReleaseFile[];
-  /** The same programs as conda-forge builds them, for where upstream's cannot be downloaded. */
+  /** The conda-forge packages to use if the upstream release cannot be downloaded. */
   readonly condaForge?: CondaPackages;
   readonly build?: readonly GoBuild[];
   readonly packages?: PackageNames;
-  /** The folder inside the packages that holds nothing but its programs, when it is none of the usual ones. */
+  /**
+   * The folder inside the packages that contains only this tool's programs, if they are not in a standard bin folder.
+   */
   readonly programFolder?: string;
 }
 
-/** Everything around a tool that is being made: folders, platform, environment, and who is told. */
+/** The context for installing a tool: folders, platform, environment and progress reporter. */
 export interface ToolContext {
   readonly home: OrreryHome;
   readonly progress: Progress;
   readonly signal?: AbortSignal | undefined;
-  /** The user's environment: PATH, Go's and proxy settings. */
+  /** The user's environment, including PATH and the Go and proxy settings. */
   readonly environment: NodeJS.ProcessEnv;
   readonly platform: Platform;
-  /** The folder that Go modules are below. */
+  /** The root folder of the Go modules. */
   readonly sources: string;
 }
 
-/** A table of tools; the real one is in versions.ts, tests bring their own. */
+/** A table of tools by name. The production table is in versions.ts, and tests supply their own. */
 export type ToolTable = Readonly<Record<string, ToolSpec>>;
 
-/** This machine's platform. */
+/** Returns this machine's platform. */
 export function currentPlatform(): Platform {
   return `${process.platform}-${process.arch}` as Platform;
 }

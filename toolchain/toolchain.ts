@@ -16,9 +16,9 @@ import { folderOf, removeSuperseded, waysOf } from "./tool-folder.ts";
 import { currentPlatform, type Platform, type ToolContext, type ToolSpec, type ToolTable } from "./tool-spec.ts";
 import { type ToolName, tools } from "./versions.ts";
 
-/** Tools that a local cluster consists of and is started with. */
+/** The tools that are needed to start and run a local cluster. */
 export const clusterTools = [
-  "pause", // images are built meanwhile, and one of them holds it
+  "pause", // This is first because an image that is built concurrently contains it.
   "kubernetes",
   "coredns",
   "volume-provisioner",
@@ -35,46 +35,49 @@ export const clusterTools = [
   "util-linux",
 ] as const satisfies readonly ToolName[];
 
-/** Tools that build images. */
+/** The tools that build images. */
 export const imageTools = ["buildah", "busybox", "pause"] as const satisfies readonly ToolName[];
 
-/** Tools that deploy stacks; the Kubernetes plugin is chosen by `pulumiEnvironment`. */
+/** The tools that deploy stacks. `pulumiEnvironment` selects the Kubernetes plugin separately. */
 export const pulumiTools = ["pulumi"] as const satisfies readonly ToolName[];
 
-/** Origin of one tool. */
+/** A resolved tool, with its source, version and location. */
 export interface ToolEntry {
   readonly name: string;
   readonly source: ToolSource;
-  /** The way the content got into the cache; absent for a copy on PATH. */
+  /** The method that installed the tool into the cache. It is absent for a copy on PATH. */
   readonly origin?: Manifest["source"];
   readonly version: string;
-  /** The folder that holds its programs. */
+  /** The folder that contains the tool's programs. */
   readonly path: string;
-  /** Absolute path of each program. */
+  /** The absolute path of each program. */
   readonly programs: Readonly<Record<string, string>>;
 }
 
-/** Tools that are ready to be started. */
+/** A set of resolved tools that are ready to run. */
 export interface Tools {
   /**
-   * Absolute path of a program, or of a tool's folder of programs (`cni-plugins`).
+   * Returns the absolute path of a program, or of a tool's program folder (such as `cni-plugins`).
    *
-   * @throws Error when it was not among the resolved tools
+   * @throws Error if the name is not among the resolved tools
    */
   path(name: string): string;
-  /** `PATH` with every resolved tool before the user's own; merge it over `process.env`. */
+  /**
+   * A `PATH` that includes every resolved tool, with cached tools before the user's entries. Merge it over
+   * `process.env`.
+   */
   readonly env: { readonly PATH: string };
   readonly entries: readonly ToolEntry[];
 }
 
-/** Settings of {@link resolveTools}. */
+/** The options of {@link resolveTools}. */
 export interface ResolveOptions extends WorkOptions {
-  /** The user's environment: PATH, Go's and proxy settings. Default `process.env`. */
+  /** The user's environment, including PATH and the Go and proxy settings. The default is `process.env`. */
   readonly environment?: NodeJS.ProcessEnv;
-  /** Another table of tools than the project's own; for tests. */
+  /** A replacement for the project's tool table, for tests. */
   readonly table?: ToolTable;
   readonly platform?: Platform;
-  /** The folder that Go modules are below; default this project. */
+  /** The root folder of the Go modules. The default is the project root. */
   readonly sources?: string;
 }
 
@@ -93,11 +96,11 @@ const contextOf = (home: OrreryHome, options: ResolveOptions): Context => ({
 });
 
 /**
- * Finds each tool or makes it, in this order: cache (checked by SHA-256), PATH (version checked), official release,
- * conda-forge's build of it, Go build, distribution packages (unpacked, never installed). Safe to call from several
- * processes at once; what was interrupted goes on where it stopped.
+ * Finds or installs each tool. The sources are tried in this order: cache (verified by SHA-256), PATH (version
+ * checked), official release, conda-forge, Go build, and distribution packages (unpacked, never installed system-wide).
+ * Several processes can call this concurrently, and interrupted work is resumed.
  *
- * @throws EnvironmentError saying for the first tool that cannot be had what was tried and what to install
+ * @throws EnvironmentError for the first unavailable tool, listing the sources tried and what to install
  */
 export async function resolveTools(
   home: OrreryHome,
@@ -111,10 +114,10 @@ export async function resolveTools(
 }
 
 /**
- * Looks for tools, and starts to make those that are missing: downloads, builds and packages beside each other, each kind
- * in the order of the names.
+ * Looks up tools and starts installing the missing ones. Downloads, builds and package installations run as three
+ * concurrent queues, each in the order of `names`.
  *
- * @returns what waits for some of them
+ * @returns a function that waits for a subset of the tools
  */
 export async function startTools(
   home: OrreryHome,
@@ -130,7 +133,8 @@ export async function startTools(
   const missing = wanted.filter((_name, index) => looked[index] === undefined);
   const built = await willBeBuilt(context, missing);
   await announceBuilds(context, built);
-  // Tools that only packages have come first: where there are none, nobody should install the others by hand.
+  // Package-only tools go first. If apt is missing, the user then learns this before installing the other tools by
+  // hand.
   const isOnlyPackaged = (name: string) => Number(specOf(context, name).neverFromPath === true);
   const packaged = missing
     .filter((name) => specOf(context, name).packages !== undefined)
@@ -163,7 +167,9 @@ export async function startTools(
   };
 }
 
-/** Those of the tools that neither a release nor a package of conda-forge can be had of. */
+/**
+ * Returns the tools that must be built from source, because neither a release nor a conda-forge package is available.
+ */
 async function willBeBuilt(context: Context, names: readonly string[]): Promise<string[]> {
   const { platform, environment } = context;
   const answers = names.map(async (name) => {
@@ -190,7 +196,7 @@ async function announceBuilds(context: Context, names: readonly string[]): Promi
   context.progress.note(`building from source, once; each build reports its progress: ${names.join(", ")}`);
 }
 
-/** Finds a tool without writing anything or reaching the network; `undefined`: it must be made. */
+/** Finds a tool without writing files or using the network. Returns `undefined` if the tool must be installed. */
 export async function locateTool(
   home: OrreryHome,
   name: string,
@@ -258,7 +264,7 @@ async function fromCache(
     const folder = await folderOf(context, name, spec, source);
     const result = await lookUp(folder, options);
     if (result.state === "intact") return entryOf(name, folder, result.manifest, "cache");
-    // The folder is emptied under the tool's lock, when it is made again.
+    // The corrupt folder is emptied later, under the tool's lock, when the tool is reinstalled.
     if (result.state === "corrupt" && options.isQuiet !== true)
       context.progress.note(`${name} in the cache is corrupt and will be reinstalled: ${result.reason}`);
   }
@@ -280,9 +286,9 @@ function entryOf(name: string, folder: string, manifest: Manifest, source: ToolS
 }
 
 /**
- * Removes Go's caches once nothing is left to be built that is sure to be wanted.
+ * Removes Go's caches once all commonly needed tools have been built.
  *
- * @param unwanted Tools that will never be built here
+ * @param unwanted The tools that will never be built on this machine
  */
 export async function pruneWhenComplete(
   home: OrreryHome,
@@ -321,7 +327,7 @@ function toolsOf(entries: readonly ToolEntry[], context: Context): Tools {
       if (!programs.has(program)) programs.set(program, path);
     }
   }
-  // Folders of plugins hold programs with names like `bridge` and `static`, which nobody wants on PATH.
+  // Plugin folders are kept off PATH, because they contain programs with generic names such as `bridge` and `static`.
   const ordinary = entries.filter((entry) => context.table[entry.name]?.programFolder === undefined);
   const made = ordinary.filter((entry) => entry.source !== "path").map((entry) => entry.path);
   const found = ordinary.filter((entry) => entry.source === "path").map((entry) => entry.path);

@@ -1,15 +1,15 @@
 import { messageOf } from "../schema/errors.ts";
 import { exec } from "./exec.ts";
 
-/** The remedies where {@link userNamespaceRefusal} is one. */
+/** The suggested fix if {@link userNamespaceRefusal} reports a problem. */
 export const userNamespaceFix =
   "Allow it (Ubuntu: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0), build as root, or name images with --image.";
 
 /**
- * Images are built in a user namespace where the user is not root. Ubuntu refuses rights in one to programs that have no
- * AppArmor profile, such as a buildah that was unpacked and not installed.
+ * Tests whether a non-root user can use a user namespace, which image builds require. Ubuntu denies capabilities in a
+ * user namespace to programs without an AppArmor profile, such as an unpacked buildah.
  *
- * @returns what the system says when it refuses
+ * @returns the system's error message, or undefined if user namespaces work or are not needed
  */
 export async function userNamespaceRefusal(): Promise<string | undefined> {
   if (process.platform !== "linux" || process.getuid?.() === 0) return undefined;
@@ -17,6 +17,6 @@ export async function userNamespaceRefusal(): Promise<string | undefined> {
   const tried = exec("unshare", ["--user", "--map-root-user", ...useRights]);
   return await tried.then(
     ({ code, stderr }) => (code === 0 ? undefined : stderr.trim() || `unshare exited with ${code}`),
-    messageOf, // it is not there
+    messageOf, // This handles a missing `unshare` program.
   );
 }

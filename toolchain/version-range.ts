@@ -1,10 +1,10 @@
-/** A half-open range of versions: `min` is in, `below` is not. Without both, any version is. */
+/** A half-open version range that includes `min` and excludes `below`. An omitted bound is unlimited. */
 export interface VersionRange {
   readonly min?: string;
   readonly below?: string;
 }
 
-/** Compares two versions of dot-separated numbers; missing parts are zero. */
+/** Compares two versions of dot-separated numbers. Missing parts count as zero. */
 export function compareVersions(left: string, right: string): number {
   const a = left.split(".").map(Number);
   const b = right.split(".").map(Number);
@@ -15,13 +15,13 @@ export function compareVersions(left: string, right: string): number {
   return 0;
 }
 
-/** True for a version in a range. */
+/** Returns true if a version is in the range. */
 export function isAccepted(version: string, { min, below }: VersionRange): boolean {
   if (min !== undefined && compareVersions(version, min) < 0) return false;
   return below === undefined || compareVersions(version, below) < 0;
 }
 
-/** `1.34.0 to below 1.35.0`, for messages. */
+/** Formats a range for messages, for example `1.34.0 to below 1.35.0`. */
 export function describeRange(range: VersionRange): string {
   return range.below === undefined ? `${range.min} or later` : `${range.min} to below ${range.below}`;
 }

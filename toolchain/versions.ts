@@ -3,37 +3,44 @@ import { kubernetesClient } from "./install/go-substitutes.ts";
 import type { GoBuild, ReleaseFile, ToolSpec } from "./tool-spec.ts";
 
 /**
- * The one table of tools: which version, where from, how it is checked. Programs in images have their versions
- * in images/table.ts; Go builds are pinned by go.sum besides, and distribution packages by the signed lists of the distribution.
- * Versions of Pulumi are also in package.json, and those of what is built from Go in go.mod; a test compares them.
+ * This file defines the version, sources and verification of every tool. The versions of programs in images are in
+ * images/table.ts. Go builds are also pinned by go.sum, and distribution packages are verified by the distribution's
+ * signed lists. The Pulumi versions are repeated in package.json, and the versions of Go builds in go.mod. A test
+ * checks that they match.
  */
 
 const pulumiVersion = "3.246.0";
-/** Another one needs that of conda-forge below, and both modules that are built with its client: a test names them. */
+/**
+ * When changing this version, also update the conda-forge packages below and both Go modules that use the Kubernetes
+ * client. A test lists them.
+ */
 const kubernetesVersion = "1.34.4";
 const corednsVersion = "1.12.4";
 const collectorVersion = "0.155.0";
-/** One release of Jaeger has two numbers: that of the Go module, and that of the program of today. */
+/** A Jaeger release has two version numbers, one for the Go module and one for the v2 program. */
 const jaegerModuleVersion = "1.76.0";
 const jaegerVersion = "2.13.0";
 const kuboVersion = "0.39.0";
 const traefikVersion = "3.7.13";
 const kindVersion = "0.30.0";
 const minikubeVersion = "1.38.1";
-/** GoQuorum's own number; the Go module below `nodes/quorum` pins the commit of that release. */
+/** The GoQuorum release number. The Go module in `nodes/quorum` pins the commit of that release. */
 const goquorumVersion = "22.7.4";
-/** The last geth that seals blocks of clique. */
+/** The last geth version that can seal Clique blocks. */
 const gethVersion = "1.13.15";
-/** The node image that kind of this version makes nodes from by default. */
+/** The default node image of this kind version. */
 export const kindNodeImage =
   "kindest/node:v1.34.0@sha256:7416a61b42b1662ca6ca89f02028ac133a309a2a30ba309614e8ec94d976dc5a";
-/** Version of Pulumi's Kubernetes plugin; that of the npm package @pulumi/kubernetes. */
+/** The version of Pulumi's Kubernetes plugin, which matches the npm package @pulumi/kubernetes. */
 const kubernetesPluginVersion = "4.34.2";
 const kubernetesPluginModule = "github.com/pulumi/pulumi-kubernetes/provider/v4";
-/** Makes `pulumi version` answer; the Automation API refuses a command without one. */
+/** The linker flag that sets the output of `pulumi version`. The Automation API rejects a CLI without a version. */
 const pulumiVersionFlag = `-X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=${pulumiVersion}`;
 
-/** Packages that every request to the API server, every name lookup and every event goes through, and Go's own. */
+/**
+ * The performance-critical packages: Go's standard library, and those that handle every API request, DNS lookup and
+ * event.
+ */
 const busyPackages = [
   "std",
   "golang.org/x/...",
@@ -45,13 +52,13 @@ const busyPackages = [
   "github.com/coredns/...",
   "github.com/miekg/dns/...",
 ];
-/** Builds of `toolchain/go.mod`. */
+/** The shared settings for builds of `toolchain/go.mod`. */
 const mainBuild = { module: "toolchain", inlined: busyPackages } as const;
 
-/** Builds of programs that are clients of Kubernetes. */
+/** The shared settings for programs that use the Kubernetes client. */
 const clientBuild = { ...mainBuild, standIns: [kubernetesClient] } as const;
 
-/** Both take names of the runtime that Go has closed to others. */
+/** GoQuorum and geth both link to internal Go runtime symbols, so they need `-checklinkname=0`. */
 const goquorumBuild = {
   module: "nodes/quorum",
   ldflags: ["-checklinkname=0", "-linkmode external", '-extldflags "-static"'],
@@ -61,9 +68,10 @@ const goquorumBuild = {
 const gethBuild = { module: "nodes/quorum/geth", ldflags: ["-checklinkname=0"] } as const;
 
 /**
- * A file of a release on GitHub.
+ * Describes a file of a GitHub release.
  *
- * @param checksums The file of the release that lists the digest. GitHub's API, which limits anonymous requests, is the fallback.
+ * @param checksums The release file that lists the digest. The fallback is the GitHub API, which limits anonymous
+ * requests.
  */
 function onGitHub(
   repository: string,
@@ -83,7 +91,7 @@ function onGitHub(
   };
 }
 
-/** Pinned digests of programs of Kubernetes. */
+/** The pinned digests of Kubernetes programs. */
 const kubernetesDigests: Readonly<Record<string, ReleaseFile["sha256"]>> = {
   kubelet: {
     "linux-x64": "03b8fea715a7ef82eeaf518dee34c72670c57cc7bc40dc1320c04fbf4f15172f",
@@ -96,7 +104,7 @@ function kubernetesFile(program: string): ReleaseFile {
   return { url, programs: program, sha256: kubernetesDigests[program] ?? {}, checksums: `${url}.sha256` };
 }
 
-/** A program of our own, which its sources in this project decide. */
+/** Returns the tool definition for a program that is built from this project's sources. */
 const own = (program: string, build: Omit<GoBuild, "output">) =>
   ({ version: "1", programs: [program], build: [{ ...build, output: program }] }) as const;
 
@@ -109,10 +117,10 @@ const kubernetesPrograms = [
   "kubeadm",
 ] as const;
 
-/** Names of all tools. */
+/** The name of any tool in the table. */
 export type ToolName = keyof typeof tools;
 
-/** The table. */
+/** All tools that Orrery can install, by name. */
 export const tools = {
   pulumi: {
     version: pulumiVersion,
@@ -166,7 +174,8 @@ export const tools = {
         `pulumi-kubernetes_${kubernetesPluginVersion}_checksums.txt`,
       ),
     ],
-    // The module is of release 4.25.0. It answers with the version of the npm package, or Pulumi would warn every time.
+    // The module is from release 4.25.0. The build reports the npm package's version, because Pulumi would otherwise
+    // warn on every run.
     build: [
       {
         ...mainBuild,
@@ -187,7 +196,7 @@ export const tools = {
     probe: { command: ["kubelet", "--version"], pattern: /v(\d+\.\d+\.\d+)/, min: "1.34.0", below: "1.35.0" },
     release: kubernetesPrograms.map(kubernetesFile),
     condaForge: {
-      version: "1.34.3", // the newest that it has of the same minor version
+      version: "1.34.3", // This is conda-forge's newest patch release of the same minor version.
       packages: {
         "kubernetes-server-1.34.3-h6950dcc_0": "631a0431adb3dde7c9599b4dc0f8b8b2c53d2c7bb3b1dc558f66adef0024c907",
         "kubernetes-node-1.34.3-h6950dcc_0": "d1f62e267993e810823d9feecd9937b0295115d285a703e345630a9df4131c16",
@@ -205,7 +214,7 @@ export const tools = {
       },
     ],
   },
-  /** For tests. */
+  /** kubectl is used only by tests. */
   kubectl: {
     version: kubernetesVersion,
     programs: ["kubectl"],
@@ -250,7 +259,7 @@ export const tools = {
   "otel-collector": {
     version: collectorVersion,
     programs: ["otelcol"],
-    // Whatever else is on PATH under that name may lack a part.
+    // An otelcol on PATH may lack a required component.
     neverFromPath: true,
     probe: { command: ["otelcol", "--version"], pattern: /version v?(\d+\.\d+\.\d+)/ },
     release: [
@@ -287,7 +296,7 @@ export const tools = {
     ],
     build: [{ module: "toolchain/jaeger", package: "github.com/jaegertracing/jaeger/cmd/jaeger", output: "jaeger" }],
   },
-  /** Named as the project is: `ipfs`, its own name for the program, is a common one. */
+  /** The program is named `kubo` here, because its upstream name, `ipfs`, is also used by other programs. */
   kubo: {
     version: kuboVersion,
     programs: ["kubo"],
@@ -300,7 +309,7 @@ export const tools = {
   traefik: {
     version: traefikVersion,
     programs: ["traefik"],
-    neverFromPath: true, // it is copied into an image
+    neverFromPath: true, // The program is copied into an image.
     probe: { command: ["traefik", "version"], pattern: /Version:\s+(\d+\.\d+\.\d+)/ },
     release: [
       onGitHub(

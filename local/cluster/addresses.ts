@@ -1,38 +1,44 @@
 import { createHash } from "node:crypto";
 
-/** All addresses below. */
+/** The range that contains all addresses in this file. */
 export const clusterCidr = "198.18.0.0/15";
-/** Pod addresses, the same inside every cluster: nothing outside a cluster's network namespace can see them. */
+/**
+ * The pod address range. Every cluster uses the same range, because it is not visible outside the cluster's network
+ * namespace.
+ */
 export const podCidr = "198.18.0.0/20";
-/** First and last address that a pod can get. */
+/** The first and last addresses that can be assigned to a pod. */
 export const podRange = { rangeStart: "198.18.0.1", rangeEnd: "198.18.15.254" } as const;
-/** Service addresses, the same inside every cluster. */
+/** The Service address range, which is the same in every cluster. */
 export const serviceCidr = "198.19.0.0/17";
-/** The `kubernetes` Service: the first address of the range, by Kubernetes' own rule. */
+/** The address of the `kubernetes` Service. Kubernetes always assigns it the first address of the range. */
 export const apiServiceAddress = "198.19.0.1";
-/** The `kube-dns` Service. */
+/** The address of the `kube-dns` Service. */
 export const dnsServiceAddress = "198.19.0.10";
-/** Port of the API server on the node's address, the only one the host can reach. */
+/** The port of the API server on the node address, which is the only cluster address that the host can reach. */
 export const apiPort = 6443;
 
-/** /30 networks in the addresses of nodes, `localNodes` in toolchain/proxy.ts. */
+/** The number of /30 networks in the node address range (`localNodesCidr` in toolchain/proxy.ts). */
 export const linkCount = 2 ** 13;
 
-/** The link between the host and one cluster: a /30 of its own, for the addresses are visible on the host. */
+/**
+ * The veth link between the host and one cluster. Each link has a unique /30 network, because its addresses are visible
+ * on the host.
+ */
 export interface Link {
   readonly index: number;
-  /** Name of the host's end; as no two interfaces can share one, it also reserves the addresses. */
+  /** The name of the host-side interface. Interface names are unique, so the name also reserves the addresses. */
   readonly hostInterface: string;
   readonly hostAddress: string;
   readonly nodeAddress: string;
-  /** The /30, e.g. `198.19.128.4/30`. */
+  /** The link's network, such as `198.19.128.4/30`. */
   readonly cidr: string;
 }
 
-/** Every interface on the host whose name starts like this is the host's end of a cluster's link. */
+/** The name prefix of the host-side interface of every cluster link. */
 export const linkPrefix = "orrery-";
 
-/** The `index`th link, 0 to {@link linkCount} - 1. */
+/** Returns the link with an index from 0 to {@link linkCount} - 1. */
 export function linkOf(index: number): Link {
   if (!Number.isInteger(index) || index < 0 || index >= linkCount) {
     throw new RangeError(`link index ${index} is not in 0..${linkCount - 1}`);
@@ -49,17 +55,18 @@ export function linkOf(index: number): Link {
 }
 
 /**
- * Short id of a cluster, made of where it lives: it names cgroups, and tells two clusters of one name in two homes
- * apart even when their state is lost.
+ * Returns a short cluster ID derived from the cluster's folder. The ID is used in cgroup names, and distinguishes
+ * clusters with the same name in different Orrery homes even if their state is lost.
  */
 export function clusterId(folder: string): string {
   return createHash("sha256").update(folder).digest("hex").slice(0, 10);
 }
 
 /**
- * Link indexes to try for a new cluster, in order, beginning where its id falls so that clusters rarely meet.
+ * Yields the link indexes to try for a new cluster. The first index is derived from the cluster ID, so that collisions
+ * are rare.
  *
- * @param taken Indexes that are in use on this machine or recorded by another cluster of the same home.
+ * @param taken The indexes that are in use on this machine or recorded by another cluster of the same Orrery home
  */
 export function* linkCandidates(id: string, taken: ReadonlySet<number>): Generator<number> {
   const first = Number.parseInt(id.slice(0, 8), 16) % linkCount;
@@ -71,7 +78,7 @@ export function* linkCandidates(id: string, taken: ReadonlySet<number>): Generat
   }
 }
 
-/** The links that a list of the host's IPv4 addresses (`a.b.c.d`, with or without `/n`) already uses. */
+/** Returns the indexes of the links that the host's IPv4 addresses (`a.b.c.d`, with or without `/n`) already use. */
 export function linksInUse(addresses: readonly string[]): Set<number> {
   const used = new Set<number>();
   for (const address of addresses) {
@@ -83,7 +90,9 @@ export function linksInUse(addresses: readonly string[]): Set<number> {
   return used;
 }
 
-/** Hardware address of the host's end of a cluster's link: locally administered, the rest is the cluster's id. */
+/**
+ * Returns the MAC address of a cluster's host-side interface: a locally administered prefix followed by the cluster ID.
+ */
 export function hardwareAddress(id: string): string {
   return ["02", ...(id.match(/../g) ?? [])].join(":");
 }

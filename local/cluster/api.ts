@@ -12,15 +12,15 @@ const kubeconfigSchema = z.object({
 
 const contentTypes = { GET: "", POST: "application/json", PATCH: "application/merge-patch+json" } as const;
 
-/** An answer of the API server. */
+/** A response from the API server. */
 export interface ApiAnswer {
   readonly status: number;
   readonly text: string;
 }
 
 /**
- * A few plain requests to one cluster's API server. Starting a cluster needs no more than that, and the full client
- * takes longer to load than a cluster that runs takes to be recognised.
+ * A minimal HTTP client for one cluster's API server. It is sufficient for starting a cluster, and loading the full
+ * Kubernetes client would take longer than detecting a running cluster.
  */
 export class ClusterApi {
   readonly #server: URL;
@@ -34,9 +34,9 @@ export class ClusterApi {
   }
 
   /**
-   * Reads a kubeconfig written by {@link writeKubeconfig}.
+   * Creates a client from a kubeconfig written by {@link writeKubeconfig}.
    *
-   * @param answerMs Time for an answer to {@link answers} and {@link tryGet}.
+   * @param timeoutMs The request timeout for {@link answers} and {@link tryGet}
    */
   static async fromKubeconfig(path: string, answerMs = 10_000): Promise<ClusterApi> {
     const config = kubeconfigSchema.parse(JSON.parse(await readFile(path, "utf8")));
@@ -51,9 +51,9 @@ export class ClusterApi {
   }
 
   /**
-   * One request. An answer with an error status is an answer.
+   * Sends one request. A response with an error status is returned, not thrown.
    *
-   * @throws Error when there is none within `timeoutMs`
+   * @throws Error if there is no response within `timeoutMs`
    */
   async send(method: "GET" | "POST" | "PATCH", path: string, body?: unknown, timeoutMs = 60_000): Promise<ApiAnswer> {
     return await new Promise((resolve, reject) => {
@@ -84,25 +84,25 @@ export class ClusterApi {
     });
   }
 
-  /** True when a GET is answered with 200 now; a server that cannot be reached is a no. */
+  /** Returns true if a GET request returns 200, and false otherwise, including if the server is unreachable. */
   async answers(path: string): Promise<boolean> {
     return (await this.tryGet(path))?.status === 200;
   }
 
-  /** The answer to a GET, or undefined when there is none. */
+  /** Returns the response to a GET request, or undefined if the server does not respond. */
   async tryGet(path: string): Promise<ApiAnswer | undefined> {
     try {
       return await this.send("GET", path, undefined, this.#answerMs);
     } catch {
-      return undefined; // not reachable yet: what callers that ask again and again want to know
+      return undefined; // The server is not reachable yet, which polling callers expect.
     }
   }
 
   /**
    * Creates an object unless it exists.
    *
-   * @param path Of the collection, e.g. `/api/v1/namespaces/default/services`.
-   * @throws Error with the API server's words when it refuses
+   * @param path The path of the collection, such as `/api/v1/namespaces/default/services`
+   * @throws Error with the API server's message if it rejects the request
    */
   async ensure(path: string, object: { readonly metadata: { readonly name: string } }): Promise<void> {
     if ((await this.send("GET", `${path}/${object.metadata.name}`)).status === 200) return;
@@ -112,9 +112,9 @@ export class ClusterApi {
   }
 
   /**
-   * Changes fields of an object.
+   * Applies a merge patch to an object.
    *
-   * @throws Error with the API server's words when it refuses
+   * @throws Error with the API server's message if it rejects the request
    */
   async change(path: string, fields: object): Promise<void> {
     const answer = await this.send("PATCH", path, fields);

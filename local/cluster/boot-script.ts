@@ -3,10 +3,16 @@ import { type ConfigInput, closedLinkRules } from "./config.ts";
 import { inside } from "./paths.ts";
 import { quote, type ServicePrograms } from "./services.ts";
 
-/** Host folders whose place inside is taken by the cluster's own, so that fixed paths of Kubernetes meet nobody else's. */
+/**
+ * The host folders that the cluster mounts over, so that the fixed paths of Kubernetes do not conflict with other
+ * software.
+ */
 const replaced = ["/run", "/tmp", "/var/tmp", "/var/lib", "/var/log"] as const;
 
-/** Kernel-wide settings the kubelet would write: it gets files to write to, the host keeps its values. */
+/**
+ * The kernel-wide settings that the kubelet would change. Plain files are mounted over them, so the host keeps its
+ * values.
+ */
 const maskedSettings = [
   "vm/overcommit_memory",
   "vm/panic_on_oom",
@@ -16,16 +22,20 @@ const maskedSettings = [
   "kernel/keys/root_maxbytes",
 ] as const;
 
-/** Inputs of {@link bootScript} besides the configuration. */
+/** The inputs of {@link bootScript} in addition to the configuration. */
 export interface BootInput extends ConfigInput {
-  /** Host folders that must stay reachable under their own path inside: the home, the cache, the tools. */
+  /**
+   * The host folders that must remain accessible at the same path inside the cluster: the Orrery home, the cache and
+   * the tools.
+   */
   readonly keep: readonly string[];
   readonly programs: ServicePrograms;
 }
 
 /**
- * The first program of a cluster, run in fresh namespaces. It lays the cluster's folders over the host's, waits for its end of the link, closes it, and becomes the supervisor.
- * Everything it mounts is in its own mount namespace and goes with its last process.
+ * Returns the script that runs as the cluster's first process, in new namespaces. It mounts the cluster's folders over
+ * the host's, waits for its network interface, installs the firewall rules, and executes the supervisor. All mounts are
+ * in the cluster's mount namespace and disappear with its last process.
  */
 export function bootScript(input: BootInput): string {
   const { paths, link, nodeName, keep, programs, cniPlugins } = input;
@@ -98,7 +108,7 @@ exec env -i PATH="$PATH" HOME=/tmp ORRERY_CLUSTER=${quote(paths.id)} ${quote(pro
 `;
 }
 
-/** The cluster's persistent folders and where they are inside. */
+/** The cluster's persistent folders and their mount points inside the cluster. */
 const dataMounts: readonly (readonly [string, string])[] = [
   ["containerd", inside.containerdRoot],
   ["kubelet", inside.kubeletRoot],

@@ -3,24 +3,28 @@ import { join } from "node:path";
 import { EnvironmentError } from "../../schema/errors.ts";
 import { ifMissing } from "../../toolchain/files.ts";
 
-/** Mount points of the kernel's control groups. */
+/** The mount points of the kernel's cgroup hierarchies. */
 export interface CgroupLayout {
   readonly version: 1 | 2;
-  /** One folder per hierarchy that limits something; version 2 has one. */
+  /** One folder for each hierarchy that enforces limits. cgroup v2 has only one. */
   readonly roots: readonly string[];
-  /** Every hierarchy in which the runtime may leave a folder: on a hybrid machine version 2 as well. */
+  /**
+   * Every hierarchy in which the container runtime may create a folder. On a hybrid machine, this includes the v2
+   * hierarchy.
+   */
   readonly all: readonly string[];
 }
 
-/** Controllers the kubelet cannot do without. */
+/** The controllers that the kubelet requires. */
 const neededControllers = ["cpu", "memory", "pids"] as const;
 
-/** Place of version 2 where it is the only one that limits anything. */
+/** The mount point of cgroup v2 on a machine that uses the unified hierarchy. */
 const unified = "/sys/fs/cgroup";
 
 /**
- * Reads the layout from a `/proc/self/mountinfo` text. As for runc and the kubelet, {@link unified} decides: a hybrid machine
- * counts as version 1, and one of version 2 on which some program has mounted a hierarchy of version 1 does not.
+ * Parses the cgroup layout from the content of `/proc/self/mountinfo`. As in runc and the kubelet, the mount at
+ * {@link unified} determines the version. A hybrid machine counts as v1, but a v2 machine with an additional v1 mount
+ * counts as v2.
  */
 export function parseCgroupLayout(mountinfo: string): CgroupLayout | undefined {
   const roots = { cgroup: [] as string[], cgroup2: [] as string[] };
@@ -39,9 +43,9 @@ export function parseCgroupLayout(mountinfo: string): CgroupLayout | undefined {
 }
 
 /**
- * This machine's layout.
+ * Returns this machine's cgroup layout.
  *
- * @throws EnvironmentError when control groups are not mounted
+ * @throws EnvironmentError if no cgroups are mounted
  */
 export async function cgroupLayout(): Promise<CgroupLayout> {
   const layout = parseCgroupLayout(await readFile("/proc/self/mountinfo", "utf8"));
@@ -52,12 +56,12 @@ export async function cgroupLayout(): Promise<CgroupLayout> {
   );
 }
 
-/** Name of a cluster's folder in each hierarchy. */
+/** Returns the name of a cluster's folder in each hierarchy. */
 export function cgroupName(id: string): string {
   return `orrery-${id}`;
 }
 
-/** Makes the cluster's folder in every hierarchy; the kubelet puts its own below it. */
+/** Creates the cluster's cgroup in every hierarchy. The kubelet creates its cgroups below it. */
 export async function makeCgroups(layout: CgroupLayout, id: string): Promise<void> {
   for (const root of layout.roots) {
     const folder = join(root, cgroupName(id));
@@ -72,8 +76,9 @@ export async function makeCgroups(layout: CgroupLayout, id: string): Promise<voi
 }
 
 /**
- * Version 2 hands a controller to a folder's children only when asked, and only while no process is in the folder itself.
- * The top folder of a container has the container's processes: they get a folder beside the cluster's.
+ * Enables the controllers for a cgroup's children. cgroup v2 allows this only while the cgroup itself has no processes.
+ * Inside a container, the root cgroup holds the container's processes, so they are moved to a child cgroup named
+ * `init`.
  */
 async function enableControllers(folder: string): Promise<void> {
   const available = (await readFile(join(folder, "cgroup.controllers"), "utf8")).trim().split(" ");
@@ -96,7 +101,7 @@ async function enableControllers(folder: string): Promise<void> {
   }
 }
 
-/** Processes may start others while they are moved. */
+/** The maximum number of attempts to empty a cgroup. Processes may fork while they are being moved. */
 const mostMoves = 20;
 
 async function moveProcesses(from: string, to: string): Promise<void> {
@@ -104,12 +109,12 @@ async function moveProcesses(from: string, to: string): Promise<void> {
   const pids = (await readFile(join(from, "cgroup.procs"), "utf8")).split("\n").filter((pid) => pid !== "");
   for (const pid of pids) {
     await writeFile(join(to, "cgroup.procs"), pid).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== "ESRCH") throw error; // it has ended
+      if (error.code !== "ESRCH") throw error; // ESRCH means that the process has exited.
     });
   }
 }
 
-/** A new version 1 cpuset folder has no CPUs, and no process can enter it until it has. */
+/** Copies the parent's cpuset settings. A new v1 cpuset has no CPUs, and no process can join it until it has some. */
 async function inheritCpuset(root: string, folder: string): Promise<void> {
   for (const setting of ["cpuset.cpus", "cpuset.mems"]) {
     const value = await readIfThere(join(root, setting));
@@ -119,7 +124,7 @@ async function inheritCpuset(root: string, folder: string): Promise<void> {
   }
 }
 
-/** Process ids in the cluster's control groups, on the host's count. */
+/** Returns the IDs of the processes in the cluster's cgroups, as seen from the host. */
 export async function cgroupPids(layout: CgroupLayout, id: string): Promise<number[]> {
   const pids = new Set<number>();
   for (const root of layout.all) {
@@ -133,7 +138,7 @@ export async function cgroupPids(layout: CgroupLayout, id: string): Promise<numb
   return [...pids];
 }
 
-/** The cluster's control groups that exist, deepest first. */
+/** Returns the cluster's existing cgroups, deepest first. */
 export async function existingCgroups(layout: CgroupLayout, id: string): Promise<string[]> {
   const found: string[] = [];
   for (const root of layout.all) {
@@ -142,7 +147,7 @@ export async function existingCgroups(layout: CgroupLayout, id: string): Promise
   return found;
 }
 
-/** Removes the cluster's control groups; those that still hold a process stay and are reported by the caller's check. */
+/** Removes the cluster's cgroups. A cgroup that still contains a process remains, and the caller's check reports it. */
 export async function removeCgroups(layout: CgroupLayout, id: string): Promise<void> {
   for (const folder of await existingCgroups(layout, id)) {
     try {
@@ -154,7 +159,7 @@ export async function removeCgroups(layout: CgroupLayout, id: string): Promise<v
   }
 }
 
-/** `top` and every folder below it, deepest first; none when it does not exist. */
+/** Returns `top` and every folder below it, deepest first. The list is empty if `top` does not exist. */
 async function cgroupFolders(top: string): Promise<string[]> {
   const entries = await ifMissing(readdir(top, { withFileTypes: true }), undefined);
   if (entries === undefined) return [];

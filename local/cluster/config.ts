@@ -4,36 +4,39 @@ import { tools } from "../../toolchain/versions.ts";
 import { apiPort, clusterCidr, dnsServiceAddress, type Link, podCidr, podRange, serviceCidr } from "./addresses.ts";
 import { type ClusterPaths, inside } from "./paths.ts";
 
-/** DNS suffix of the cluster. */
+/** The DNS suffix of the cluster. */
 export const clusterDomain = "cluster.local";
-/** Name of the default StorageClass. */
+/** The name of the default StorageClass. */
 export const storageClassName = "standard";
-/** Ports of the node on which Ingress objects are served. */
+/** The node ports on which Ingress traffic is served. */
 const ingressPorts = [80, 443];
 
-/** Abilities of the machine that the configuration depends on. */
+/** The machine capabilities that the configuration depends on. */
 export interface MachineTraits {
-  /** CAP_SYS_RESOURCE: without it no process can lower its out-of-memory score. */
+  /** True if this process has CAP_SYS_RESOURCE, which is required to lower an OOM score. */
   readonly canLowerOomScore: boolean;
   /** containerd's storage driver. */
   readonly snapshotter: "overlayfs" | "native";
 }
 
-/** Everything a configuration file is made of. */
+/** The inputs for generating the cluster's configuration files. */
 export interface ConfigInput {
   readonly paths: ClusterPaths;
   readonly link: Link;
   readonly nodeName: string;
-  /** Image of the pod sandbox; imported before the kubelet starts. */
+  /** The pod sandbox image, which is imported before the kubelet starts. */
   readonly pauseImage: string;
-  /** Folder with the CNI plugins. */
+  /** The folder that contains the CNI plugins. */
   readonly cniPlugins: string;
-  /** Absolute path of runc, or of a script that starts it. */
+  /** The absolute path of runc, or of a wrapper script for it. */
   readonly runtime: string;
   readonly traits: MachineTraits;
 }
 
-/** containerd's configuration: one runtime, our sandbox image, and no fixed path outside the cluster's own mounts. */
+/**
+ * Returns containerd's configuration. It has one runtime and Orrery's sandbox image, and uses no fixed path outside the
+ * cluster's mounts.
+ */
 export function containerdConfig({ paths, pauseImage, runtime, traits }: ConfigInput): string {
   const text = (value: string) => JSON.stringify(value);
   return `version = 2
@@ -76,10 +79,10 @@ disabled_plugins = [
 }
 
 /**
- * Pod network: a routed pair per pod (\`ptp\`), not a bridge. All traffic between pods then passes the node's routing
- * and with it kube-proxy's rules, whether or not the kernel has br_netfilter. Addresses are handed out afresh at each
- * boot, like a machine's after a restart. The node's end of every pair has the node's own address, so that pods see one
- * address in whatever comes from the node.
+ * Returns the CNI configuration, which uses a routed veth pair per pod (`ptp`) instead of a bridge. All pod-to-pod
+ * traffic then passes through the node's routing and kube-proxy's rules, even if the kernel lacks br_netfilter.
+ * Addresses are reassigned at each boot. The node side of every pair uses the node address, so that pods see one source
+ * address for all traffic from the node.
  */
 export function cniConfig({ link }: Pick<ConfigInput, "link">): string {
   return json({
@@ -93,18 +96,19 @@ export function cniConfig({ link }: Pick<ConfigInput, "link">): string {
         ipam: {
           type: "host-local",
           dataDir: inside.cniState,
-          // The plugin wants the gateway in the same network as the pods.
+          // The plugin requires the gateway to be in the same network as the pods.
           ranges: [[{ subnet: clusterCidr, ...podRange, gateway: link.nodeAddress }]],
           routes: [{ dst: "0.0.0.0/0" }],
         },
       },
       { type: "portmap", capabilities: { portMappings: true } },
-      { type: "network-policy", socket: inside.policySocket }, // no container starts before its policies hold
+      // No container starts before its NetworkPolicies are enforced.
+      { type: "network-policy", socket: inside.policySocket },
     ],
   });
 }
 
-/** The kubelet's configuration. */
+/** Returns the kubelet's configuration. */
 export function kubeletConfig({ paths, link, traits }: ConfigInput): string {
   return json({
     apiVersion: "kubelet.config.k8s.io/v1beta1",
@@ -126,13 +130,13 @@ export function kubeletConfig({ paths, link, traits }: ConfigInput): string {
     failCgroupV1: false,
     failSwapOn: false,
     oomScoreAdj: traits.canLowerOomScore ? -999 : 0,
-    resolvConf: "", // the host's may be a link to what the cluster does not see
+    resolvConf: "", // The host's resolv.conf may be a symlink to a file that the cluster cannot see.
     clusterDNS: [link.nodeAddress],
     clusterDomain,
     maxPods: 250,
     podPidsLimit: 16_384,
     serializeImagePulls: false,
-    // Percentages would start to delete imported images, which nobody can pull again, on a disk that is merely full.
+    // On a nearly full disk, the default thresholds would delete imported images, which cannot be pulled again.
     imageGCHighThresholdPercent: 100,
     imageGCLowThresholdPercent: 99,
     imageMinimumGCAge: "8760h",
@@ -148,7 +152,10 @@ export function kubeletConfig({ paths, link, traits }: ConfigInput): string {
   });
 }
 
-/** kube-proxy's configuration: iptables rules in the cluster's network namespace, no kernel-wide setting touched. */
+/**
+ * Returns kube-proxy's configuration. It uses iptables in the cluster's network namespace and changes no kernel-wide
+ * setting.
+ */
 export function kubeProxyConfig({ paths, link, nodeName, traits }: ConfigInput): string {
   return json({
     apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
@@ -169,8 +176,8 @@ export function kubeProxyConfig({ paths, link, nodeName, traits }: ConfigInput):
 }
 
 /**
- * Cluster DNS. Answers come from CoreDNS's own view of the API server, so no cache is needed; a TTL of one second,
- * which negative answers carry as well, lets peers find each other while they start.
+ * Returns the CoreDNS configuration. CoreDNS serves records from its in-memory copy of the API objects, so no cache is
+ * needed. The TTL of one second also applies to negative responses, so peers find each other quickly during startup.
  */
 export function corefile({ paths }: ConfigInput): string {
   return `.:53 {
@@ -186,9 +193,9 @@ export function corefile({ paths }: ConfigInput): string {
 }
 
 /**
- * Rules that close the cluster's only way out. The host may open connections to the API server and to
- * the ports of Ingress objects, and to nothing else; whatever the cluster itself starts towards the host is dropped. They
- * sit in the mangle table, before and after everything kube-proxy and the CNI plugins write.
+ * Returns the firewall rules for the cluster's only external interface. The host may connect only to the API server and
+ * the Ingress ports, and connections from the cluster to the host are dropped. The rules are in the mangle table, so
+ * they apply independently of the rules that kube-proxy and the CNI plugins write.
  */
 export function closedLinkRules(link: Link): string {
   return `*mangle
@@ -202,15 +209,18 @@ COMMIT
 `;
 }
 
-/** Inputs of {@link kubeadmConfig}. */
+/** The inputs of {@link kubeadmConfig}. */
 export type ControlPlaneInput = Pick<ConfigInput, "paths" | "link" | "nodeName">;
 
-/** kubeadm's configuration: where the control plane's parts are, and how they differ from those of several nodes. */
+/**
+ * Returns kubeadm's configuration, with the control plane's addresses and paths and the overrides for a single node.
+ */
 export function kubeadmConfig({ paths, link, nodeName }: ControlPlaneInput): string {
   const extraArgs = (args: Readonly<Record<string, string>>) => ({
     extraArgs: Object.entries(args).map(([name, value]) => ({ name, value })),
   });
-  // The only ones of their kind, started with the API server: with the other two kubeconfigs they would end before it answers.
+  // Each component has one instance and starts together with the API server. With the authentication and authorization
+  // kubeconfigs set, it would exit before the API server responds.
   const alone = {
     "leader-elect": "false",
     kubeconfig: paths.admin,
@@ -235,7 +245,7 @@ export function kubeadmConfig({ paths, link, nodeName }: ControlPlaneInput): str
     controlPlaneEndpoint: `${link.nodeAddress}:${apiPort}`,
     networking: { serviceSubnet: serviceCidr },
     etcd: { external: { endpoints: ["http://127.0.0.1:2379"] } },
-    // Controllers begin at once, and not when each has got a token of its own.
+    // The controllers start immediately instead of each waiting for a ServiceAccount token.
     controllerManager: extraArgs({ ...alone, "use-service-account-credentials": "false" }),
     scheduler: extraArgs(alone),
   };
@@ -243,8 +253,8 @@ export function kubeadmConfig({ paths, link, nodeName }: ControlPlaneInput): str
 }
 
 /**
- * Objects every cluster has from the start: the default StorageClass and IngressClass, the DNS Service, and what lets the
- * API server read logs from the kubelet.
+ * Returns the initial objects of every cluster: the default StorageClass and IngressClass, the DNS Service, and the
+ * binding that lets the API server read logs from the kubelet.
  */
 export function baseObjects(link: Link) {
   const dnsPorts = [

@@ -10,8 +10,8 @@ import type { Service, ServicePrograms } from "./services.ts";
 import { readIfExists } from "./state.ts";
 
 /**
- * The control plane's services, with the command lines that kubeadm writes. A new cluster gets its certificates and the
- * kubeconfig of its own programs first.
+ * Returns the control plane services, with the command lines that kubeadm generates. For a new cluster, it first
+ * creates the certificates and the admin kubeconfig.
  */
 export async function controlPlane(
   input: ControlPlaneInput,
@@ -28,7 +28,7 @@ export async function controlPlane(
     run(programs.of("kubeadm"), ["init", "phase", ...args, "--config", config], { env, signal });
 
   if (!(await exists(paths.admin))) {
-    await rm(paths.pki, { recursive: true, force: true }); // of a start that was interrupted
+    await rm(paths.pki, { recursive: true, force: true }); // An interrupted start may have left certificates behind.
     await takeKeysOfKwokctl(paths);
     await phase("certs", "all");
     await phase("kubeconfig", "super-admin", "--kubeconfig-dir", paths.controlPlane);
@@ -43,7 +43,7 @@ export async function controlPlane(
   return [{ name: "etcd", command: [programs.of("etcd"), ...etcdArguments] }, ...(await Promise.all(components))];
 }
 
-/** One member, for the API server alone. */
+/** The arguments for a single-member etcd that only the API server uses. */
 const etcdArguments = [
   `--data-dir=${inside.etcd}`,
   "--listen-client-urls=http://127.0.0.1:2379",
@@ -53,12 +53,12 @@ const etcdArguments = [
 ];
 
 /**
- * Clusters of earlier versions were set up by kwokctl. They keep their certificate authority and the key that signs the
- * tokens of ServiceAccounts, so that copies of their kubeconfig and tokens stay valid.
+ * Migrates the keys of a cluster that an earlier Orrery version set up with kwokctl. The certificate authority and the
+ * ServiceAccount signing key are kept, so that existing kubeconfigs and tokens stay valid.
  */
 async function takeKeysOfKwokctl({ folder, name, pki }: ClusterPaths): Promise<void> {
   const earlier = join(folder, "kwok", "clusters", name, "pki");
-  const key = await readIfExists(join(earlier, "admin.key")); // the last that kwokctl writes
+  const key = await readIfExists(join(earlier, "admin.key")); // This is the last file that kwokctl writes.
   if (key === undefined) return;
   const files = {
     "ca.crt": await readFile(join(earlier, "ca.crt")),

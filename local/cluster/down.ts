@@ -5,25 +5,25 @@ import { disconnect } from "./network.ts";
 import type { ClusterPaths } from "./paths.ts";
 import { isAlive, type ProcessIdentity, readProc, signal, waitUntil } from "./processes.ts";
 
-/** Time pods have to end by themselves. */
+/** The grace period for pods to exit, in milliseconds. */
 export const podGraceMs = 4_000;
-/** Time etcd and containerd have to write what they hold. */
+/** The time allowed for etcd and containerd to flush their data, in milliseconds. */
 const flushMs = 4_000;
 
-/** Programs of the system that stopping needs; found on PATH where the toolchain is not resolved. */
+/** The system programs needed to stop a cluster. They are looked up on PATH if the toolchain has not been resolved. */
 export interface StopPrograms {
   readonly ip: string;
   readonly nsenter: string;
 }
 
-/** {@link StopPrograms} as every Linux system has them. */
+/** The default {@link StopPrograms}, which are looked up on PATH. */
 export const systemPrograms: StopPrograms = { ip: "ip", nsenter: "nsenter" };
 
 /**
- * Stops a cluster if it runs and removes what it leaves on the machine; its data stays. Works whatever state it is in:
- * running, half started, or killed.
+ * Stops a cluster and removes its processes, interfaces and cgroups, but keeps its data. The cluster may be running,
+ * partially started or killed.
  *
- * @param graceful Let pods end and data be written first; without it everything is killed at once.
+ * @param graceful If true, lets pods exit and data be flushed first. Otherwise, kills everything immediately.
  */
 export async function stopCluster(
   paths: ClusterPaths,
@@ -50,7 +50,7 @@ export async function stopCluster(
   await removeCgroups(layout, paths.id);
 }
 
-/** First whatever would start pods again, then the pods, then those that hold data. */
+/** Stops the services that would restart pods, then the pods, and finally the services that store data. */
 async function stopServices(
   paths: ClusterPaths,
   init: ProcessIdentity,
@@ -74,7 +74,7 @@ async function stopServices(
   await control(["etcd", "containerd"], flushMs);
 }
 
-/** Asks every process of every pod to end and waits until they have, at most {@link podGraceMs}. */
+/** Sends SIGTERM to every pod process and waits up to {@link podGraceMs} for them to exit. */
 async function stopPods(layout: CgroupLayout, id: string): Promise<void> {
   const pids = await cgroupPids(layout, id);
   const waiting: number[] = [];

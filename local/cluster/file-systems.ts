@@ -4,10 +4,15 @@ import { exec } from "../../toolchain/exec.ts";
 import type { ClusterApi } from "./api.ts";
 import { storageClassName } from "./config.ts";
 
-/** Programs that the volume provisioner makes file systems with, in files that the kernel mounts by loop devices. */
+/**
+ * The programs that the volume provisioner needs to create loop-mounted file systems, with arguments for testing each.
+ */
 const probes = { "mkfs.ext4": ["-V"], losetup: ["--find"] } as const;
 
-/** Says at the cluster's StorageClass whether its volumes can have file systems of their own, or what the machine lacks for it. */
+/**
+ * Annotates the cluster's StorageClass with "true" if volumes can have dedicated file systems, or else with the reason
+ * why they cannot.
+ */
 export async function tellFileSystems(api: ClusterApi): Promise<void> {
   const problems = await Promise.all(
     Object.entries(probes).map(async ([program, args]) => {
@@ -15,7 +20,7 @@ export async function tellFileSystems(api: ClusterApi): Promise<void> {
         const { code, stderr } = await exec(program, args);
         return code === 0 ? [] : [`${program}: ${stderr.trim()}`];
       } catch (error) {
-        return [messageOf(error)]; // it is not there
+        return [messageOf(error)]; // The program is not installed.
       }
     }),
   );

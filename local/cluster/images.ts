@@ -4,14 +4,14 @@ import { exec, run } from "../../toolchain/exec.ts";
 import { inside } from "./paths.ts";
 import { hangMs, waitUntil } from "./processes.ts";
 
-/** Label that keeps the kubelet from ever deleting an image: there is no registry to fetch it from again. */
+/** The label that prevents the kubelet from deleting an image. The cluster has no registry to pull it from again. */
 const pinned = "io.cri-containerd.pinned=pinned";
 
-/** Command line of containerd's client inside a cluster. */
+/** The settings for running containerd's client, `ctr`, inside a cluster. */
 export interface ContainerdClient {
-  /** Command that runs a program in the cluster's namespaces. */
+  /** The command prefix that runs a program in the cluster's namespaces. */
   readonly enter: readonly string[];
-  /** PATH of the cluster's processes; `ctr` is on it. */
+  /** The PATH of the cluster's processes, which contains `ctr`. */
   readonly path: string;
 }
 
@@ -20,13 +20,19 @@ function command(client: ContainerdClient, args: readonly string[]): [string, st
   return [program, [...before, "ctr", "--address", inside.containerdSocket, "--namespace", "k8s.io", ...args]];
 }
 
-/** True when containerd answers. `ctr version` would fail for ever after a power failure that left its UUID empty. */
+/**
+ * Returns true if containerd responds. `ctr version` is not used, because it fails permanently if a power failure left
+ * containerd's UUID file empty.
+ */
 export async function containerdAnswers(client: ContainerdClient): Promise<boolean> {
   const [program, args] = command(client, ["namespaces", "list", "-q"]);
   return (await exec(program, args, { env: { PATH: client.path }, timeoutMs: 3_000 })).code === 0;
 }
 
-/** References of the images in the cluster. A containerd that has crashed is waited for, since it is started again. */
+/**
+ * Returns the references of the images in the cluster. If containerd has crashed, waits for the supervisor to restart
+ * it.
+ */
 export async function listImages(client: ContainerdClient, signal?: AbortSignal): Promise<Set<string>> {
   const [program, args] = command(client, ["images", "list", "-q"]);
   const list = () => run(program, args, { env: { PATH: client.path } });
@@ -38,9 +44,9 @@ export async function listImages(client: ContainerdClient, signal?: AbortSignal)
 }
 
 /**
- * Imports the images the cluster does not have yet and pins all of them.
+ * Imports and pins the images that the cluster does not have yet.
  *
- * @returns the references that were imported now
+ * @returns the references of the newly imported images
  */
 export async function importArchives(
   client: ContainerdClient,

@@ -26,34 +26,35 @@ import { boot, nodeName } from "./up.ts";
 
 export type { ComponentState } from "./status.ts";
 
-/** A cluster as it is now. */
+/** The current status of a local cluster. */
 export interface ClusterInfo {
   readonly name: string;
-  /** Kubeconfig for the host; exists once the cluster has been up. */
+  /** The kubeconfig for use on the host. The file exists after the cluster's first start. */
   readonly kubeconfigPath: string;
   readonly context: string;
-  /** Address of the API server; empty for a cluster that was never up. */
+  /** The address of the API server. It is empty if the cluster has never been started. */
   readonly nodeAddress: string;
   readonly podCidr: string;
   readonly serviceCidr: string;
   /**
-   * `broken`: some of it runs, but the API server does not answer, the node is not ready, or no NetworkPolicy holds.
-   * `outdated`: an earlier version has started it, so NetworkPolicies do not hold; {@link clusterUp} starts it anew.
+   * `broken` means that the cluster has processes, but the API server does not respond, the node is not ready, or
+   * NetworkPolicies are not enforced. `outdated` means that an earlier Orrery version started it without NetworkPolicy
+   * enforcement, so {@link clusterUp} restarts it.
    */
   readonly state: "running" | "stopped" | "broken" | "outdated";
   readonly components: readonly ComponentState[];
 }
 
-/** Time for one answer of a cluster that is well, and of one that is waited for. */
+/** The request timeouts for a quick health check and for a patient one, in milliseconds. */
 const promptAnswerMs = 2_000;
 const slowAnswerMs = 10_000;
 
 /**
- * Makes sure that a cluster runs: does nothing when it does, repairs or starts it when it does not, makes it when there
- * is none. Another `up` or `down` of the same cluster is waited for, and so is a cluster that is only slow to answer.
+ * Ensures that the cluster is running by creating, starting or repairing it as needed. Waits for a concurrent `up` or
+ * `down` of the same cluster, and for a cluster that is only responding slowly.
  *
- * @throws EnvironmentError when the machine or the cluster's folder does not allow it; nothing was made then
- * @throws Error naming the component that did not come up, with its log; what had started is stopped again
+ * @throws EnvironmentError if the machine or the cluster's folder is unsuitable, before anything is created
+ * @throws Error with the name and log of a component that failed to start, after stopping the partially started cluster
  */
 export async function clusterUp(home: OrreryHome, options: WorkOptions = {}): Promise<ClusterInfo> {
   const paths = clusterPaths(home);
@@ -63,7 +64,7 @@ export async function clusterUp(home: OrreryHome, options: WorkOptions = {}): Pr
   return await withLock(paths.lock, () => up(home, paths, options, progress), waiting(paths, options));
 }
 
-/** Settings for waiting for the lock of a cluster. */
+/** Returns the options for waiting on a cluster's lock. */
 const waiting = ({ name }: ClusterPaths, { signal, progress }: WorkOptions): LockOptions => ({
   signal,
   onWait: (holder) => progress?.note(`Waiting for ${holder}, which is starting or stopping cluster ${name}.`),
@@ -98,7 +99,7 @@ async function up(
   return await describe(paths, "running");
 }
 
-/** True for a cluster that runs and is healthy, or becomes so by itself. */
+/** Returns true if the cluster is healthy or recovers without a restart. */
 async function becomesHealthy(
   paths: ClusterPaths,
   { progress, signal }: WorkOptions,
@@ -119,7 +120,7 @@ async function becomesHealthy(
   return await recovers(look, { signal, onBusy, limits: { ...patience, hangMs: waitMs } });
 }
 
-/** Stops a cluster and removes all it has on the machine; data and images stay for the next {@link clusterUp}. */
+/** Stops a cluster and releases its host resources. Data and images are kept for the next {@link clusterUp}. */
 export async function clusterDown(home: OrreryHome, options: WorkOptions = {}): Promise<ClusterInfo> {
   const paths = clusterPaths(home);
   requireLinuxRoot();
@@ -128,8 +129,7 @@ export async function clusterDown(home: OrreryHome, options: WorkOptions = {}): 
 }
 
 /**
- * Stops a cluster and deletes its data: objects, volumes, images it has imported, logs. Built images and tools stay in
- * the cache.
+ * Stops a cluster and deletes its objects, volumes, imported images and logs. Built images and tools stay in the cache.
  */
 export async function clusterReset(home: OrreryHome, options: WorkOptions = {}): Promise<void> {
   const paths = clusterPaths(home);
@@ -144,9 +144,12 @@ export async function clusterReset(home: OrreryHome, options: WorkOptions = {}):
   );
 }
 
-/** Has plain Pulumi say how the cluster is started also where that ended by itself, with the machine for example. */
+/**
+ * Marks the kubeconfig as stopped if the cluster exited without `local down`, for example at a reboot. Plain Pulumi
+ * commands then print how to start the cluster.
+ */
 export async function markIfStopped(home: OrreryHome): Promise<void> {
-  if (process.getuid?.() !== 0) return; // only root has such a cluster
+  if (process.getuid?.() !== 0) return; // Only root can have a local cluster.
   const paths = clusterPaths(home);
   const isStopped = async () => !(await isAlive(paths));
   if ((await readKubeconfig(paths)) === undefined || !(await isStopped())) return;
@@ -155,12 +158,12 @@ export async function markIfStopped(home: OrreryHome): Promise<void> {
   });
 }
 
-/** Stops a cluster and makes sure that nothing of it is left. */
+/** Stops a cluster and verifies that it left no resources on the host. */
 async function stopAndCheck(paths: ClusterPaths): Promise<void> {
   await stopCluster(paths, true);
   await markStopped(paths);
   let left = await leftoversOf(paths);
-  // The kernel takes a dead network namespace and its interface apart a moment after its last process.
+  // The kernel removes a network namespace and its interface shortly after the last process exits.
   await waitUntil(
     async () => {
       left = await leftoversOf(paths);
@@ -175,7 +178,7 @@ async function stopAndCheck(paths: ClusterPaths): Promise<void> {
   );
 }
 
-/** State of a cluster. Changes nothing and needs no lock. */
+/** Returns the status of a cluster. Changes nothing and needs no lock. */
 export async function clusterStatus(home: OrreryHome): Promise<ClusterInfo> {
   const paths = clusterPaths(home);
   if (!(await isAlive(paths))) return await describe(paths, "stopped");
@@ -184,9 +187,9 @@ export async function clusterStatus(home: OrreryHome): Promise<ClusterInfo> {
 }
 
 /**
- * {@link clusterStatus}, but a cluster that is only slow to answer is waited for.
+ * Like {@link clusterStatus}, but waits for a cluster that is only responding slowly.
  *
- * @param waitMs At most this long.
+ * @param waitMs The maximum time to wait
  */
 export async function patientStatus(
   home: OrreryHome,
@@ -214,9 +217,9 @@ async function describe(paths: ClusterPaths, state: ClusterInfo["state"]): Promi
 }
 
 /**
- * Puts images into a running cluster; those it has already are left alone.
+ * Imports images into a running cluster, and skips those that it already has.
  *
- * @returns the references that were imported now
+ * @returns the references of the newly imported images
  */
 export async function importImages(
   home: OrreryHome,
@@ -224,12 +227,12 @@ export async function importImages(
   options: WorkOptions = {},
 ): Promise<string[]> {
   const imported = await importArchives(await containerdOf(home), images, options.signal);
-  // kubeadm, containerd and the kubelet leave that to the kernel: a power failure would leave their files empty for ever.
+  // kubeadm, containerd and the kubelet do not sync their files, so a power failure could leave them permanently empty.
   if (imported.length > 0) await run("sync", ["--file-system", home.clusters], options);
   return imported;
 }
 
-/** The images of a running cluster, by the names that containerd gives them. */
+/** Returns the containerd names of the images in a running cluster. */
 export async function imagesIn(home: OrreryHome, signal?: AbortSignal): Promise<Set<string>> {
   return await listImages(await containerdOf(home), signal);
 }
@@ -245,16 +248,16 @@ async function containerdOf(home: OrreryHome): Promise<ContainerdClient> {
   return { enter: enterCommand("nsenter", init), path: await pathOf(init) };
 }
 
-/** Process 1 of the cluster is there. */
+/** Returns true if the cluster's init process (PID 1) exists. */
 async function isAlive(paths: ClusterPaths): Promise<boolean> {
   return process.platform === "linux" && (await findInit(paths)).init !== undefined;
 }
 
-/** The cluster runs and is fine, and says so in time. */
+/** Returns true if the cluster is running and passes all health checks within the timeout. */
 const isHealthy = async (paths: ClusterPaths, answerMs = promptAnswerMs): Promise<boolean> =>
   (await policiesHold(paths).holds()) && (await isUsable(paths, answerMs));
 
-/** The cluster runs and is fine but for a service that the version which has started it did not have. */
+/** Returns true if the cluster works but lacks the newest service, because an earlier Orrery version started it. */
 const isOutdated = async (paths: ClusterPaths): Promise<boolean> =>
   !(await hasService(paths, lastService)) && (await isUsable(paths, slowAnswerMs));
 

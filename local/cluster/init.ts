@@ -5,20 +5,20 @@ import { EnvironmentError } from "../../schema/errors.ts";
 import type { ClusterPaths } from "./paths.ts";
 import { allPids, hangMs, identify, type ProcessIdentity, readProc, waitUntil } from "./processes.ts";
 
-/** Namespaces a cluster has of its own, as `unshare` and `nsenter` call them. */
+/** The Linux namespaces of a cluster, as options for `unshare` and `nsenter`. */
 const namespaces = ["--mount", "--net", "--pid", "--uts", "--ipc"] as const;
 
-/** The processes that hold a cluster up. */
+/** The root processes of a cluster. */
 export interface InitProcesses {
-  /** Process 1 of the cluster; undefined when it has not started or is gone. */
+  /** The cluster's PID 1, or undefined if it has not started or has exited. */
   readonly init: ProcessIdentity | undefined;
-  /** Its parent outside, which made the namespaces. */
+  /** The host-side parent processes that created the namespaces. */
   readonly parents: readonly ProcessIdentity[];
 }
 
 /**
- * Finds a cluster's first processes among all processes of the machine, by the boot script or scan folder on their
- * command lines: that holds whatever became of the cluster's record.
+ * Finds a cluster's root processes by searching all command lines for its boot script or s6 scan folder. This works
+ * even if the cluster's state file is lost.
  */
 export async function findInit(paths: ClusterPaths): Promise<InitProcesses> {
   let init: ProcessIdentity | undefined;
@@ -40,10 +40,10 @@ function isSupervisor(words: readonly string[], paths: ClusterPaths): boolean {
 }
 
 /**
- * Starts the boot script as process 1 of fresh namespaces, on its own and for good: it outlives this process.
+ * Starts the boot script as PID 1 in new namespaces. The process is detached and outlives this one.
  *
- * @param programs PATH to start it with, and `unshare`.
- * @throws EnvironmentError when the namespaces cannot be made
+ * @param programs The PATH for the script, and the path of `unshare`
+ * @throws EnvironmentError if the namespaces cannot be created
  */
 export async function startInit(
   paths: ClusterPaths,
@@ -83,12 +83,15 @@ export async function startInit(
   );
 }
 
-/** The command that runs a program inside a cluster's namespaces. */
+/** Returns the command prefix that runs a program inside a cluster's namespaces. */
 export function enterCommand(nsenter: string, init: ProcessIdentity): string[] {
   return [nsenter, "--target", String(init.pid), ...namespaces, "--"];
 }
 
-/** PATH of the cluster's processes, so that the supervisor's own programs are found without the toolchain. */
+/**
+ * Returns the PATH of the cluster's processes, so that the supervisor's programs can be found without resolving the
+ * toolchain.
+ */
 export async function pathOf(init: ProcessIdentity): Promise<string> {
   const environment = (await readProc(`${init.pid}/environ`)) ?? "";
   return /(?:^|\0)PATH=([^\0]*)/.exec(environment)?.[1] ?? "/usr/sbin:/usr/bin:/sbin:/bin";

@@ -3,12 +3,14 @@ import { parse } from "yaml";
 import type { ClusterPaths } from "./paths.ts";
 import { readIfExists, writeWhole } from "./state.ts";
 
-/** Name of the context in a cluster's kubeconfig. */
+/** Returns the name of the context in a cluster's kubeconfig. */
 export function contextName(cluster: string): string {
   return `orrery-${cluster}`;
 }
 
-/** Writes the kubeconfig the host uses: self-contained, for its owner alone. The user's own is never touched. */
+/**
+ * Writes a self-contained kubeconfig for the host that only its owner can read. The user's kubeconfig is not modified.
+ */
 export async function writeKubeconfig(paths: ClusterPaths): Promise<void> {
   const { clusters, users } = parse(await readFile(paths.admin, "utf8"));
   const name = contextName(paths.name);
@@ -23,15 +25,15 @@ export async function writeKubeconfig(paths: ClusterPaths): Promise<void> {
   await writeWhole(paths.kubeconfig, `${JSON.stringify(config, null, 2)}\n`, 0o600);
 }
 
-/** The text of a cluster's kubeconfig; undefined while there is none that leads to a running one. */
+/** Returns the content of a cluster's kubeconfig, or undefined if the file is missing or marked as stopped. */
 export async function readKubeconfig({ kubeconfig }: ClusterPaths): Promise<string | undefined> {
   const text = await readIfExists(kubeconfig);
   return text?.includes("client-key-data") ? text : undefined;
 }
 
 /**
- * Has Pulumi and kubectl say how a stopped cluster is started, in place of requests to an address that nobody has: they ask
- * a program for credentials first, and tell this hint when it is not there.
+ * Marks a kubeconfig as stopped, so that Pulumi and kubectl print how to start the cluster instead of contacting an
+ * unused address. The credentials are replaced with a nonexistent exec plugin, whose install hint the clients print.
  */
 export async function markStopped({ kubeconfig }: ClusterPaths): Promise<void> {
   const text = await readIfExists(kubeconfig);
@@ -43,6 +45,7 @@ export async function markStopped({ kubeconfig }: ClusterPaths): Promise<void> {
     installHint: "The local cluster is not running. Start it: npx orrery local up",
     interactiveMode: "Never",
   };
-  config.users[0].user = { exec }; // with a certificate beside it, no program would be asked for
+  // The client certificate is removed, because clients would otherwise skip the exec plugin.
+  config.users[0].user = { exec };
   await writeWhole(kubeconfig, `${JSON.stringify(config, null, 2)}\n`, 0o600);
 }

@@ -8,13 +8,16 @@ import type { ClusterPaths } from "./paths.ts";
 import { allPids, identify, namespaceOf, readProc } from "./processes.ts";
 import { readIfExists } from "./state.ts";
 
-/** Something of a cluster that is present on the machine outside its folder. */
+/** A cluster resource that exists on the host outside the cluster's folder. */
 export interface Leftover {
   readonly kind: "process" | "mount" | "namespace" | "interface" | "cgroup" | "iptables";
   readonly what: string;
 }
 
-/** Everything of a cluster that is on the machine outside ORRERY_HOME now: nothing when it is down. */
+/**
+ * Returns all resources that a cluster currently has outside ORRERY_HOME. The list is empty for a cleanly stopped
+ * cluster.
+ */
 export async function leftoversOf(paths: ClusterPaths): Promise<Leftover[]> {
   const layout = await cgroupLayout();
   return [
@@ -26,7 +29,7 @@ export async function leftoversOf(paths: ClusterPaths): Promise<Leftover[]> {
   ];
 }
 
-/** Processes in the cluster's control groups or namespaces, and the namespaces they keep alive. */
+/** Returns the processes in the cluster's cgroups or namespaces, and the namespaces that they keep alive. */
 async function processes(paths: ClusterPaths, inCgroups: readonly number[]): Promise<Leftover[]> {
   const { init, parents } = await findInit(paths);
   const own = await namespaceOf("self", "mnt");
@@ -50,7 +53,7 @@ async function processes(paths: ClusterPaths, inCgroups: readonly number[]): Pro
   return [...found, ...[...spaces].map((what): Leftover => ({ kind: "namespace", what }))];
 }
 
-/** Mounts the host itself sees below the cluster's folder. */
+/** Returns the mounts below the cluster's folder that are visible on the host. */
 async function mounts(paths: ClusterPaths): Promise<Leftover[]> {
   const lines = ((await readProc("self/mountinfo")) ?? "").split("\n");
   const places = lines.map((line) => line.split(" ")[4] ?? "");
@@ -62,11 +65,14 @@ async function interfaces(paths: ClusterPaths): Promise<Leftover[]> {
   return (await linksOf("ip", paths.id)).map((what): Leftover => ({ kind: "interface", what }));
 }
 
-/** Rules on the host that name the cluster's interface. It makes none; this is what proves it. */
+/**
+ * Returns the host's iptables rules that mention the cluster's interface. The cluster should create none, and this
+ * verifies it.
+ */
 async function hostRules(paths: ClusterPaths): Promise<Leftover[]> {
   const name = await recordedInterface(paths);
   if (name === undefined) return [];
-  const saved = await ifMissing(exec("iptables-save", []), { stdout: "" }); // no iptables, no rules
+  const saved = await ifMissing(exec("iptables-save", []), { stdout: "" }); // A host without iptables has no rules.
   const lines = saved.stdout.split("\n").filter((line) => line.split(/\s+/).includes(name));
   return lines.map((what): Leftover => ({ kind: "iptables", what }));
 }

@@ -2,20 +2,21 @@ import { readFile } from "node:fs/promises";
 import { takesOverlay } from "../../toolchain/overlay.ts";
 import type { MachineTraits } from "./config.ts";
 
-/** Bit of CAP_SYS_RESOURCE in the kernel's capability masks. */
+/** The bit number of CAP_SYS_RESOURCE in the kernel's capability masks. */
 const capSysResource = 24n;
 
-/** True when an effective capability mask, as /proc/<pid>/status writes it, holds CAP_SYS_RESOURCE. */
+/** Returns true if the effective capability mask in the content of /proc/<pid>/status includes CAP_SYS_RESOURCE. */
 export function holdsSysResource(status: string): boolean {
   const mask = /^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1];
   return mask !== undefined && ((BigInt(`0x${mask}`) >> capSysResource) & 1n) === 1n;
 }
 
 /**
- * Finds the machine's abilities.
+ * Detects the machine's capabilities.
  *
- * @param snapshotter The storage driver an existing cluster keeps its images with; it cannot change later.
- * @param folder Where a new cluster's images will be; tried out when `snapshotter` is not given.
+ * @param snapshotter The storage driver of an existing cluster, which cannot be changed
+ * @param folder The folder for a new cluster's images, which is tested for overlayfs support if `snapshotter` is
+ * undefined
  */
 export async function machineTraits(
   snapshotter: MachineTraits["snapshotter"] | undefined,

@@ -4,17 +4,17 @@ import { hardwareAddress, type Link, linkCandidates, linkOf, linkPrefix, linksIn
 
 interface HostInterface {
   readonly ifname: string;
-  /** Hardware address. */
+  /** The MAC address. */
   readonly address?: string;
   readonly addr_info?: readonly { readonly family: string; readonly local?: string }[];
 }
 
-/** Network interfaces of the host with their addresses. */
+/** Returns the host's network interfaces and their addresses. */
 async function hostInterfaces(ip: string): Promise<HostInterface[]> {
   return JSON.parse(await run(ip, ["-json", "address", "show"])) as HostInterface[];
 }
 
-/** Links that are in use on this machine, by whichever home. */
+/** Returns the indexes of the links in use on this machine, across all Orrery homes. */
 async function usedLinks(ip: string): Promise<Set<number>> {
   const interfaces = await hostInterfaces(ip);
   const addresses = interfaces.flatMap((entry) => (entry.addr_info ?? []).map((info) => info.local ?? ""));
@@ -26,7 +26,7 @@ async function usedLinks(ip: string): Promise<Set<number>> {
   return used;
 }
 
-/** The link cannot be had: another cluster was quicker, or something else uses its addresses. */
+/** Thrown if a link is unavailable, because another cluster reserved it first or other software uses its addresses. */
 export class LinkTaken extends EnvironmentError {
   constructor(link: Link, reason: string) {
     super(
@@ -38,9 +38,9 @@ export class LinkTaken extends EnvironmentError {
 }
 
 /**
- * Links nobody uses, for a cluster that is made now, likeliest first. They are not reserved: see {@link reserve}.
+ * Returns unused links for a new cluster, in order of preference. They are not reserved yet (see {@link reserve}).
  *
- * @throws EnvironmentError when none is left
+ * @throws EnvironmentError if all links are in use
  */
 export async function freeLinks(ip: string, id: string): Promise<Link[]> {
   const links: Link[] = [];
@@ -55,16 +55,16 @@ export async function freeLinks(ip: string, id: string): Promise<Link[]> {
   );
 }
 
-/** Name the cluster's end of a link has until it is moved. */
+/** Returns the name of a link's cluster-side interface before it is moved into the cluster. */
 function peerName(link: Link): string {
   return `${linkPrefix}${link.index}-in`;
 }
 
 /**
- * Makes the link, both ends still on the host. The interface's name is the reservation of its addresses: the kernel
- * lets only one process make it. Its hardware address says from the first moment whose it is.
+ * Creates the veth pair, with both ends still on the host. The interface name reserves the addresses, because the
+ * kernel lets only one process create it. The MAC address identifies the owning cluster from the start.
  *
- * @throws LinkTaken
+ * @throws LinkTaken if the link is already in use
  */
 export async function reserve(ip: string, link: Link, id: string): Promise<void> {
   if ((await usedLinks(ip)).has(link.index)) throw new LinkTaken(link, "an interface uses one of them");
@@ -84,24 +84,24 @@ export async function reserve(ip: string, link: Link, id: string): Promise<void>
     if (made.stderr.includes("File exists")) throw new LinkTaken(link, "another cluster claimed them first");
     throw new Error(`ip link add ${link.hostInterface} type veth: ${made.stderr.trim()}`);
   }
-  // No IPv6 address of its own making on the host's side. Where the kernel has no IPv6 there is none to prevent.
+  // Disable IPv6 address generation on the host side. A failure is ignored, because the kernel may lack IPv6.
   await exec(ip, ["link", "set", link.hostInterface, "addrgenmode", "none"]);
   await run(ip, ["address", "add", `${link.hostAddress}/30`, "dev", link.hostInterface]);
   await run(ip, ["link", "set", link.hostInterface, "up"]);
 }
 
-/** Moves the cluster's end of a reserved link, as `eth0`, into the network namespace of process `pid`. */
+/** Moves the cluster side of a reserved link into the network namespace of process `pid`, and renames it to `eth0`. */
 export async function attach(ip: string, link: Link, pid: number): Promise<void> {
   await run(ip, ["link", "set", peerName(link), "netns", String(pid), "name", "eth0"]);
 }
 
-/** Names of the host's interfaces that belong to a cluster, whatever became of its record. */
+/** Returns the names of the host interfaces that belong to a cluster, even if its state file is lost. */
 export async function linksOf(ip: string, id: string): Promise<string[]> {
   const address = hardwareAddress(id);
   return (await hostInterfaces(ip)).filter((entry) => entry.address === address).map((entry) => entry.ifname);
 }
 
-/** Removes a cluster's links, and with them their other ends, if any are still there. */
+/** Deletes a cluster's remaining host interfaces, which also deletes their peers. */
 export async function disconnect(ip: string, id: string): Promise<void> {
   for (const name of await linksOf(ip, id)) {
     const removed = await exec(ip, ["link", "delete", name]);

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { OrreryHome } from "../../toolchain/home.ts";
 import { clusterId } from "./addresses.ts";
 
-/** Every path of one cluster on the host; all lie in `folder`. */
+/** The host paths of one cluster. All except `lock` are inside `folder`. */
 export interface ClusterPaths {
   readonly name: string;
   readonly id: string;
@@ -12,21 +12,21 @@ export interface ClusterPaths {
   readonly lock: string;
   readonly bootScript: string;
   readonly bootLog: string;
-  /** Scan folder of the supervisor. */
+  /** The scan folder of the s6 supervisor. */
   readonly services: string;
   readonly logs: string;
   readonly config: string;
-  /** What kubeadm makes; `pki` and `admin` lie in it. */
+  /** The folder for kubeadm's output, which contains `pki` and `admin`. */
   readonly controlPlane: string;
   readonly pki: string;
-  /** Kubeconfig of the cluster's own programs. */
+  /** The kubeconfig that the cluster's components use. */
   readonly admin: string;
-  /** Folders that outlive a boot: each is mounted at a fixed place inside. */
+  /** The parent of the folders that persist across boots. Each is mounted at a fixed path inside the cluster. */
   readonly data: string;
   readonly volumes: string;
 }
 
-/** Paths inside the cluster's mount namespace: short, fixed, and the same for every cluster. */
+/** The paths inside the cluster's mount namespace. They are short and the same for every cluster. */
 export const inside = {
   run: "/run",
   keep: "/run/orrery/keep",
@@ -35,16 +35,16 @@ export const inside = {
   kubeletRoot: "/var/lib/kubelet",
   podLogs: "/var/log/pods",
   volumes: "/var/lib/orrery/volumes",
-  /** Mount points of volumes with file systems of their own; a boot empties it. */
+  /** The mount points of volumes with dedicated file systems. The folder is empty after each boot. */
   mountedVolumes: "/run/orrery/volumes",
   etcd: "/var/lib/etcd",
   cniState: "/run/cni",
   cniPlugins: "/run/orrery/cni",
-  /** Socket on which pods are announced to the program that makes NetworkPolicies hold. */
+  /** The socket on which the NetworkPolicy controller is notified of new pods. */
   policySocket: "/run/orrery/network-policy.sock",
 } as const;
 
-/** The paths of the cluster of `home`; nothing is made. */
+/** Returns the paths of the cluster in an Orrery home. Creates no files. */
 export function clusterPaths(home: Pick<OrreryHome, "clusters" | "locks">): ClusterPaths {
   const name = "local";
   const folder = join(home.clusters, name);

@@ -1,14 +1,14 @@
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** One process, told apart from a later one with the same id by when it started. */
+/** Identifies a process. The start time distinguishes it from a later process with the same PID. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Clock ticks since the machine's start. */
+  /** The start time, in clock ticks since boot. */
   readonly started: string;
 }
 
-/** The process with this id; undefined when there is none, or it is dead and only not collected yet. */
+/** Returns the identity of the process with this PID, or undefined if it does not exist or is a zombie. */
 export async function identify(pid: number): Promise<ProcessIdentity | undefined> {
   const text = await readProc(`${pid}/stat`);
   if (text === undefined) return undefined;
@@ -16,12 +16,12 @@ export async function identify(pid: number): Promise<ProcessIdentity | undefined
   return fields[0] === "Z" || fields[0] === "X" ? undefined : { pid, started: fields[19] ?? "" };
 }
 
-/** True while this very process exists. */
+/** Returns true if the process still exists and its PID has not been reused. */
 export async function isAlive(process: ProcessIdentity): Promise<boolean> {
   return (await identify(process.pid))?.started === process.started;
 }
 
-/** Sends a signal; a process that is gone already is no error. */
+/** Sends a signal, and ignores a process that has already exited. */
 export function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
@@ -30,10 +30,13 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   }
 }
 
-/** A program that has not come up by then hangs: a busy machine takes minutes for one second's work of an idle one. */
+/**
+ * The time after which a starting program is considered hung. A busy machine can need minutes for work that normally
+ * takes a second.
+ */
 export const hangMs = 300_000;
 
-/** Waits until a condition holds; false when it did not within `timeoutMs`. */
+/** Polls until a condition is true. Returns false if `timeoutMs` elapses first. */
 export async function waitUntil(
   condition: () => Promise<boolean>,
   timeoutMs: number,
@@ -48,13 +51,16 @@ export async function waitUntil(
   }
 }
 
-/** Ids of all processes this process can see. */
+/** Returns the PIDs of all visible processes. */
 export async function allPids(): Promise<number[]> {
   const names = await readdir("/proc");
   return names.filter((name) => /^\d+$/.test(name)).map(Number);
 }
 
-/** A process's namespace of a kind, e.g. `pid:[4026531836]`; undefined when the process is gone or has none any more. */
+/**
+ * Returns a process's namespace of the given kind, such as `pid:[4026531836]`, or undefined if the process has exited
+ * or is exiting.
+ */
 export async function namespaceOf(pid: number | "self", kind: "pid" | "net" | "mnt"): Promise<string | undefined> {
   try {
     return await readlink(`/proc/${pid}/ns/${kind}`);
@@ -64,7 +70,7 @@ export async function namespaceOf(pid: number | "self", kind: "pid" | "net" | "m
   }
 }
 
-/** A file below /proc, or undefined when its process is gone. */
+/** Reads a file below /proc. Returns undefined if its process has exited. */
 export async function readProc(file: string): Promise<string | undefined> {
   try {
     return await readFile(`/proc/${file}`, "utf8");

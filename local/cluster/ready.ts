@@ -12,16 +12,16 @@ import { isReady } from "./status.ts";
 const conditionSchema = z.object({ type: z.string(), status: z.string(), lastHeartbeatTime: z.iso.datetime() });
 const nodeSchema = z.object({ status: z.object({ conditions: z.array(conditionSchema).default([]) }) });
 
-/** One check, in the order in which a boot brings things up. */
+/** A readiness condition that is checked during a boot. */
 export interface ReadinessCheck {
-  /** For messages, e.g. `node Ready`. */
+  /** The name used in messages, such as `node Ready`. */
   readonly name: string;
-  /** Services whose logs explain a failure. */
+  /** The services whose logs are shown if the check fails. */
   readonly services: readonly string[];
   holds(): Promise<boolean>;
 }
 
-/** The API server answers. */
+/** Returns the check that the API server is ready. */
 export function apiReady(api: ClusterApi): ReadinessCheck {
   return {
     name: "API server ready",
@@ -31,10 +31,10 @@ export function apiReady(api: ClusterApi): ReadinessCheck {
 }
 
 /**
- * Checks that make a cluster usable once its API server answers.
+ * Returns the checks that a cluster must pass after its API server is ready.
  *
- * @param since When the boot began, ms since 1970: a node that was Ready when it was stopped still is in the first seconds
- *   of the next boot, until its kubelet reports.
+ * @param since The start of the boot, in epoch milliseconds. A node that was Ready at shutdown still appears Ready in
+ * the next boot until its kubelet reports.
  */
 export function clusterReady(api: ClusterApi, nodeName: string, since = 0): ReadinessCheck[] {
   return [
@@ -52,10 +52,10 @@ export function clusterReady(api: ClusterApi, nodeName: string, since = 0): Read
 }
 
 /**
- * The cluster's DNS answers for the API server's Service. Asked from inside the cluster's network namespace, as the
- * host cannot reach it.
+ * Returns the check that cluster DNS resolves the API server's Service. The query runs in the cluster's network
+ * namespace, because the host cannot reach the DNS server.
  *
- * @param enterNetwork Command that runs a program in that namespace.
+ * @param enterNetwork The command prefix that runs a program in that namespace
  */
 export function dnsReady(enterNetwork: readonly string[], nodeAddress: string): ReadinessCheck {
   const [program = "", ...args] = enterNetwork;
@@ -75,7 +75,10 @@ export function dnsReady(enterNetwork: readonly string[], nodeAddress: string): 
   };
 }
 
-/** NetworkPolicies hold: the program has made the rules of all that were there when it started. */
+/**
+ * Returns the check that the NetworkPolicy controller has installed the rules for all policies that existed at its
+ * start.
+ */
 export function policiesHold(paths: ClusterPaths): ReadinessCheck {
   return {
     name: "NetworkPolicies hold",
@@ -84,7 +87,7 @@ export function policiesHold(paths: ClusterPaths): ReadinessCheck {
   };
 }
 
-/** True when the kubelet has said so after `since`; it tells whole seconds. */
+/** Returns true if the kubelet has reported Ready after `since`. Heartbeat times have a resolution of one second. */
 async function nodeIsReady(api: ClusterApi, name: string, since: number): Promise<boolean> {
   const answer = await api.tryGet(`/api/v1/nodes/${name}`);
   if (answer?.status !== 200) return false;
@@ -99,9 +102,9 @@ async function nodeIsReady(api: ClusterApi, name: string, since: number): Promis
 }
 
 /**
- * Waits for a check.
+ * Waits until a check passes.
  *
- * @throws Error with the last lines of the logs concerned when it does not hold in time
+ * @throws Error with the last log lines of the related services if the check times out
  */
 export async function waitFor(check: ReadinessCheck, paths: ClusterPaths, signal?: AbortSignal): Promise<void> {
   if (await waitUntil(check.holds, hangMs, { intervalMs: 100, signal })) return;
@@ -114,7 +117,7 @@ export async function waitFor(check: ReadinessCheck, paths: ClusterPaths, signal
   );
 }
 
-/** The last lines of a log file, read from its end. */
+/** Returns the last lines of a log file, without reading the entire file. */
 export async function lastLines(path: string, count: number): Promise<string> {
   const file = await ifMissing(open(path), undefined);
   if (file === undefined) return "(no log)";

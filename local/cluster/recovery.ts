@@ -1,47 +1,47 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { hangMs } from "./processes.ts";
 
-/** A cluster at one moment. */
+/** A snapshot of a cluster's health. */
 export interface Condition {
-  /** Everything answers and is ready. */
+  /** True if all components respond and are ready. */
   readonly isHealthy: boolean;
-  /** Its process 1 is there. */
+  /** True if the cluster's init process (PID 1) exists. */
   readonly isAlive: boolean;
-  /** The process of every service; undefined while one of them has none. */
+  /** The names and PIDs of all services, or undefined if any service has no process. */
   readonly processes: string | undefined;
 }
 
-/** Times in milliseconds. */
+/** The time limits for cluster recovery, in milliseconds. */
 export const patience = {
-  /** A service that ended may take this long to be there again. */
+  /** The time allowed for an exited service to be restarted. */
   deadMs: 15_000,
-  /** A process that has run for this long is there; one that ends sooner every time is not. */
+  /** The uptime after which a process is considered stable. A process that keeps exiting sooner is in a crash loop. */
   steadyMs: 5_000,
-  /** A cluster whose processes are all there may take this long to answer. */
+  /** The time allowed for a cluster to respond if all its processes are running. */
   hangMs,
 } as const;
 
-/** Settings of {@link recovers}. */
+/** The options of {@link recovers}. */
 export interface RecoveryOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Called once when the cluster is only slow and is waited for. */
+  /** Called once if the cluster is only slow and the wait continues. */
   readonly onBusy?: (() => void) | undefined;
   readonly limits?: { readonly [Limit in keyof typeof patience]: number };
   readonly intervalMs?: number;
 }
 
 /**
- * Waits for a cluster that does not answer to become healthy by itself. While all its processes are there the machine
- * is only busy, and the cluster may have a run in it: it is given minutes. One that lacks a process is given seconds.
+ * Waits for an unresponsive cluster to recover. If all its processes are running, the machine is only busy and a run
+ * may be in progress, so the wait lasts minutes. If a process is missing, the wait lasts seconds.
  *
- * @returns false when it has to be started anew
+ * @returns false if the cluster must be restarted
  */
 export async function recovers(look: () => Promise<Condition>, options: RecoveryOptions = {}): Promise<boolean> {
   const { signal, onBusy, limits = patience, intervalMs = 300 } = options;
   const began = performance.now();
   let processes: string | undefined;
   let sinceMs = began;
-  /** Looks at which a process was missing or another one than before, since all of them were last seen to stay. */
+  /** The times of the polls that found a process missing or replaced, since the processes were last stable. */
   let losses: number[] = [];
   let told = false;
   for (;;) {
@@ -59,7 +59,7 @@ export async function recovers(look: () => Promise<Condition>, options: Recovery
       if (!told) onBusy?.();
       told = true;
     }
-    // Two may be one short absence, with a long time between the looks.
+    // Two such polls may be caused by a single short outage if the polls are far apart.
     if (losses.length > 2 && atMs - (losses[0] ?? atMs) >= limits.deadMs) return false;
     if (atMs - began >= limits.hangMs) return false;
     await sleep(intervalMs);

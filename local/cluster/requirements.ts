@@ -23,7 +23,7 @@ export function requireLinuxRoot(): void {
   }
 }
 
-/** Steps that need a kernel feature each, tried in namespaces that end with the try. */
+/** Scripts that each test one kernel feature. They run in temporary namespaces. */
 const probes: readonly { readonly feature: string; readonly script: string; readonly module: string }[] = [
   { feature: "veth interfaces", script: "ip link add probe0 type veth peer name probe1", module: "veth" },
   {
@@ -49,9 +49,10 @@ const unshare = [
 ];
 
 /**
- * Checks that this process may make namespaces, without which it may not enter those of a running cluster either.
+ * Checks that this process can create namespaces. Entering the namespaces of a running cluster needs the same
+ * privilege.
  *
- * @throws EnvironmentError saying what is missing and what to do
+ * @throws EnvironmentError with the missing requirement and a suggested fix
  */
 export async function requireNamespaces(): Promise<void> {
   requireLinuxRoot();
@@ -65,10 +66,10 @@ export async function requireNamespaces(): Promise<void> {
 }
 
 /**
- * Checks that a cluster can run on this machine before anything is made.
+ * Checks that a cluster can run on this machine, before anything is created.
  *
- * @param isRunning One runs already, so that only its namespaces have to be entered
- * @throws EnvironmentError saying what is missing and what to do
+ * @param isRunning True if the cluster is already running, so that only access to its namespaces is needed
+ * @throws EnvironmentError with the missing requirement and a suggested fix
  */
 export async function requireCapableMachine(isRunning = false): Promise<void> {
   await requireNamespaces();
@@ -83,7 +84,9 @@ export async function requireCapableMachine(isRunning = false): Promise<void> {
   }
 }
 
-/** The system has to have it itself: a cluster is stopped with it, whatever became of the toolchain. */
+/**
+ * Checks that a program is installed on the system. It is needed to stop a cluster even if the toolchain cache is lost.
+ */
 async function requireProgram(name: string, { packages }: Pick<ToolSpec, "packages">): Promise<void> {
   await exec(name, ["-V"]).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT") throw error;

@@ -2,15 +2,15 @@ import { join } from "node:path";
 import { type CgroupLayout, cgroupName } from "./cgroups.ts";
 import { quote } from "./services.ts";
 
-/** The kubelet writes CPU limits for periods of this length, in microseconds. */
+/** The CFS period that the kubelet uses for CPU limits, in microseconds. */
 const period = 100_000;
 
 /**
- * Script that starts runc with CPU limits the kernel accepts. Control groups of version 1 refuse a limit above that of
- * a parent, so on a machine or in a container with few CPUs a pod that may use more of them could not start.
+ * Returns a runc wrapper script that caps CPU limits at values the kernel accepts. cgroup v1 rejects a limit above the
+ * parent's limit, so a pod could not start on a machine or in a container with fewer CPUs than the pod's limit.
  *
- * @param id The cluster's, see {@link cgroupName}
- * @returns `undefined` for version 2, where the smallest limit counts and nothing is refused
+ * @param id The cluster ID (see {@link cgroupName})
+ * @returns `undefined` for cgroup v2, which accepts any limit and applies the smallest
  */
 export function runtimeScript(runc: string, layout: CgroupLayout, id: string): string | undefined {
   if (layout.version === 2) return undefined;

@@ -7,14 +7,14 @@ import { serviceCidr } from "./addresses.ts";
 import type { ConfigInput } from "./config.ts";
 import { inside } from "./paths.ts";
 
-/** Paths of the programs that run scripts start. */
+/** The paths of the programs that service run scripts start. */
 export interface ServicePrograms {
-  /** PATH of every process of the cluster. */
+  /** The PATH of every process in the cluster. */
   readonly path: string;
   readonly svscan: string;
-  /** Folder with the supervisor's programs. */
+  /** The folder that contains the supervisor's programs. */
   readonly supervisorFolder: string;
-  /** Absolute path of a program. */
+  /** Returns the absolute path of a program. */
   of(program: string): string;
 }
 
@@ -22,11 +22,11 @@ export interface ServicePrograms {
 export interface Service {
   readonly name: string;
   readonly command: readonly string[];
-  /** It says itself when it is ready, by a line on file descriptor 3. */
+  /** If true, the service signals readiness by writing a line to file descriptor 3. */
   readonly tellsReady?: true;
 }
 
-/** The programs of a cluster and the PATH that finds them. */
+/** Returns the programs of a cluster and a PATH that contains them. */
 export function servicePrograms(tools: Tools): ServicePrograms {
   const folders = clusterTools.flatMap((tool) => table[tool].programs).map((program) => dirname(tools.path(program)));
   const path = [...new Set([...folders, "/usr/sbin", "/usr/bin", "/sbin", "/bin"])].join(":");
@@ -38,17 +38,17 @@ export function servicePrograms(tools: Tools): ServicePrograms {
   };
 }
 
-/** Services that run from the first moment of a boot. */
+/** Returns the services that start first during a boot. */
 export function runtimeServices(input: ConfigInput, programs: ServicePrograms): Service[] {
   return [
     { name: "containerd", command: [programs.of("containerd"), "--config", `${input.paths.config}/containerd.toml`] },
   ];
 }
 
-/** The service that a boot starts last. */
+/** The service that starts last during a boot. */
 export const lastService = "network-policy";
 
-/** Services that need an API server. */
+/** Returns the services that need a running API server. */
 export function nodeServices(input: ConfigInput, programs: ServicePrograms): Service[] {
   const { paths, link, nodeName } = input;
   const kubeconfig = paths.admin;
@@ -93,19 +93,21 @@ export function nodeServices(input: ConfigInput, programs: ServicePrograms): Ser
   ];
 }
 
-/** Run script of a service: one program, its output on one stream for the logger. */
+/** Returns a service's run script, which merges stderr into stdout for the logger. */
 export function runScript(service: Service): string {
   return `#!/bin/sh\nexec ${service.command.map(quote).join(" ")} 2>&1\n`;
 }
 
-/** Run script of a service's logger: 3 old files of 4 MB beside the current one. */
+/**
+ * Returns the run script of a service's logger, which keeps three rotated files of 4 MB in addition to the current one.
+ */
 export function logScript(logger: string, folder: string): string {
   return `#!/bin/sh\nexec ${quote(logger)} -b n3 s4000000 T ${quote(folder)}\n`;
 }
 
 /**
- * Writes one service folder. It appears in the scan folder complete, under its final name, by being made elsewhere
- * and renamed.
+ * Writes a service folder. It is created under a hidden name and then renamed, so that the supervisor never sees it
+ * incomplete.
  */
 export async function writeService(
   scanFolder: string,
@@ -128,7 +130,7 @@ async function script(path: string, text: string): Promise<void> {
   await chmod(path, 0o755);
 }
 
-/** A word for the shell, whatever is in it. */
+/** Quotes a string as a single shell word. */
 export function quote(word: string): string {
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -7,20 +7,20 @@ import type { ClusterPaths } from "./paths.ts";
 
 const stateSchema = z.strictObject({
   version: z.literal(1),
-  /** Folder the cluster was made in; its certificates and volumes name this path. */
+  /** The folder in which the cluster was created. Its certificates and volumes refer to this path. */
   folder: z.string(),
   linkIndex: z.int().min(0),
   snapshotter: z.enum(["overlayfs", "native"]),
   created: z.string(),
 });
 
-/** Facts that must not change between two boots of a cluster. */
+/** The persisted cluster settings that must not change between boots. */
 export type ClusterState = z.output<typeof stateSchema>;
 
 /**
- * The recorded state; undefined when the cluster was never made.
+ * Reads the cluster's state file. Returns undefined if the cluster has never been created.
  *
- * @throws EnvironmentError when the record cannot be used
+ * @throws EnvironmentError if the file is invalid or the cluster has been moved
  */
 export async function readState(paths: ClusterPaths): Promise<ClusterState | undefined> {
   const text = await readIfExists(paths.state);
@@ -53,12 +53,12 @@ export async function readState(paths: ClusterPaths): Promise<ClusterState | und
   return parsed.data;
 }
 
-/** Records the state, all of it or nothing. */
+/** Writes the cluster's state file atomically. */
 export async function writeState(paths: ClusterPaths, state: ClusterState): Promise<void> {
   await writeWhole(paths.state, `${JSON.stringify(state, null, 2)}\n`, 0o644);
 }
 
-/** Replaces a file in one step; it is there after a power failure, too. */
+/** Replaces a file atomically, and flushes the content so that it survives a power failure. */
 export async function writeWhole(path: string, text: string, mode: number): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   const next = `${path}.new`;
@@ -67,5 +67,5 @@ export async function writeWhole(path: string, text: string, mode: number): Prom
   await rename(next, path);
 }
 
-/** A file's text; undefined when there is no such file. */
+/** Returns the content of a file, or undefined if the file does not exist. */
 export const readIfExists = (path: string): Promise<string | undefined> => ifMissing(readFile(path, "utf8"), undefined);

@@ -4,15 +4,15 @@ import type { ClusterPaths } from "./paths.ts";
 import { lastService } from "./services.ts";
 import { readIfExists } from "./state.ts";
 
-/** One process of a running cluster, as its supervisor sees it. */
+/** The state of one cluster service, as reported by the supervisor. */
 export interface ComponentState {
   readonly name: string;
   readonly state: "up" | "down";
-  /** Folder with its log: `current` and older files. */
+  /** The log folder, which contains `current` and the rotated files. */
   readonly logs: string;
 }
 
-/** The state of every supervised process, in alphabetical order. */
+/** Returns the state of every supervised process, in alphabetical order. */
 export async function componentStates(paths: ClusterPaths): Promise<ComponentState[]> {
   const entries = await readdir(paths.services, { withFileTypes: true });
   const names = entries.filter((entry) => entry.isDirectory() && !entry.name.startsWith(".")).map(({ name }) => name);
@@ -26,8 +26,8 @@ export async function componentStates(paths: ClusterPaths): Promise<ComponentSta
 }
 
 /**
- * The services with the ids of their processes, as one text that changes when a process ends; undefined while a service
- * has none, or the boot has not come to the last one.
+ * Returns the service names and PIDs as one string, which changes when any service restarts. Returns undefined if a
+ * service has no process or the boot has not reached the last service.
  */
 export async function serviceProcesses(paths: ClusterPaths): Promise<string | undefined> {
   const names = (await componentStates(paths)).map(({ name }) => name);
@@ -39,19 +39,19 @@ export async function serviceProcesses(paths: ClusterPaths): Promise<string | un
   return found.map(({ name, pid }) => `${name} ${pid}`).join("\n");
 }
 
-/** True for a service that the cluster was started with. */
+/** Returns true if the cluster was started with this service. */
 export const hasService = async (paths: ClusterPaths, name: string): Promise<boolean> =>
   (await readIfExists(join(paths.services, name, "run"))) !== undefined;
 
-/** True when a service that tells its supervisor so is ready. */
+/** Returns true if a service has signaled readiness to the supervisor. */
 export async function isReady(paths: ClusterPaths, name: string): Promise<boolean> {
   return (await supervised(join(paths.services, name))).ready;
 }
 
 /**
- * The supervisor's record of a service: its process id inside the cluster, 0 when it does not run, and whether it has
- * said that it is ready. The record is s6's status file: two 12-byte time stamps, the id as a big-endian 64-bit number,
- * what became of the last process, and a byte of flags.
+ * Returns a service's PID inside the cluster (0 if it is not running) and whether it has signaled readiness. The source
+ * is s6's status file: two 12-byte timestamps, the PID as a big-endian 64-bit number, the last exit status, and a byte
+ * of flags.
  */
 async function supervised(service: string): Promise<{ readonly pid: number; readonly ready: boolean }> {
   const path = join(service, "supervise", "status");

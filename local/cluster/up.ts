@@ -32,27 +32,27 @@ import {
 } from "./services.ts";
 import { type ClusterState, writeState } from "./state.ts";
 
-/** Inputs of a boot. */
+/** The inputs for booting a cluster. */
 export interface BootContext {
   readonly home: OrreryHome;
   readonly paths: ClusterPaths;
   readonly tools: Tools;
-  /** The image of pod sandboxes. */
+  /** The pod sandbox image. */
   readonly pause: ImageArchive;
-  /** The record of a cluster that exists; absent for a new one. */
+  /** The persisted state of an existing cluster, or undefined for a new cluster. */
   readonly state: ClusterState | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
-/** Name of a cluster's one node. */
+/** Returns the name of a cluster's only node. */
 export function nodeName(paths: ClusterPaths): string {
   return `orrery-${paths.name}`;
 }
 
 /**
- * Starts a cluster that is not running. Leaves it half started when it fails; the caller stops it then.
+ * Starts a cluster that is not running. On failure, the caller must stop the partially started cluster.
  *
- * @throws Error naming the part that did not come up, with the last lines of its log
+ * @throws Error with the name and the last log lines of the component that failed to start
  */
 export async function boot(context: BootContext): Promise<void> {
   const { paths, tools, signal } = context;
@@ -100,7 +100,10 @@ export async function boot(context: BootContext): Promise<void> {
   await Promise.all(checks.map((check) => waitFor(check, paths, signal)));
 }
 
-/** The cluster's link, reserved: its own of last time, or for a new cluster the first that can be had. */
+/**
+ * Reserves the cluster's link. An existing cluster reuses its previous link, and a new cluster gets the first available
+ * one.
+ */
 async function claimLink(context: BootContext): Promise<{ link: Link; state: ClusterState }> {
   const { paths, tools } = context;
   const ip = tools.path("ip");
@@ -118,7 +121,7 @@ async function claimLink(context: BootContext): Promise<{ link: Link; state: Clu
       snapshotter,
       created: new Date().toISOString(),
     };
-    // Recorded first, so that whatever happens next can be cleaned up.
+    // The state is written first, so that any later failure can be cleaned up.
     await writeState(paths, state);
     try {
       await reserve(ip, link, paths.id);
@@ -131,7 +134,10 @@ async function claimLink(context: BootContext): Promise<{ link: Link; state: Clu
   throw new Error(`cluster ${paths.name}: every link address that was free a moment ago is taken now; try again`);
 }
 
-/** Host folders that must be reachable inside: where programs and images come from, and the cluster itself. */
+/**
+ * Returns the host folders that must be accessible inside the cluster: the Orrery home, the cache and the program
+ * folders.
+ */
 function keptFolders(context: BootContext, programs: ServicePrograms): string[] {
   const folders = [context.home.root, context.home.cache, ...programs.path.split(":")].sort();
   return folders.filter(
@@ -166,7 +172,7 @@ async function lastBootLines(paths: ClusterPaths): Promise<string> {
   return await run("tail", ["-n", "20", paths.bootLog]);
 }
 
-/** Has the supervisor look for new services: that is what this signal means to it. */
+/** Sends SIGALRM, which makes s6-svscan scan for new services. */
 function rescan(init: ProcessIdentity): void {
   sendSignal(init.pid, "SIGALRM");
 }
@@ -191,7 +197,7 @@ async function createBaseObjects(api: ClusterApi, link: Link): Promise<void> {
     await tellFileSystems(api);
     return true;
   };
-  // kube-system is made by the API server itself, a moment after it first answers.
+  // The API server creates kube-system shortly after it starts responding.
   const there = () => api.answers("/api/v1/namespaces/kube-system");
   if (await waitUntil(there, hangMs)) await ensure();
   else throw new Error(`the namespace kube-system did not appear, so ${dnsServiceAddress} cannot serve DNS`);

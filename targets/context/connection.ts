@@ -7,7 +7,7 @@ import type { TargetModule, TargetSettings } from "../module.ts";
 import { clusterOptions } from "../options.ts";
 import { contextPreflight } from "./doctor.ts";
 
-/** Any cluster of an existing kubeconfig context: nothing is made, the cluster has to be there. */
+/** The CLI side of the `context` target. It uses the existing cluster of a kubeconfig context and creates nothing. */
 export const contextModule: TargetModule = {
   takesImages: false,
   options: z.strictObject(clusterOptions),

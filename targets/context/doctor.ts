@@ -5,7 +5,7 @@ import { kubeConfigOf, serverVersion } from "../kube-client.ts";
 import { defaultKubeconfig } from "../kubeconfig.ts";
 import type { TargetSettings } from "../module.ts";
 
-/** Checks this machine's tools for a cluster elsewhere, and that the cluster answers. */
+/** Checks that this machine has the tools for an external cluster, and that the cluster responds. */
 export async function contextPreflight({ context }: TargetSettings): Promise<readonly Check[]> {
   const checks = await doctor(OrreryHome.fromEnvironment(), { target: "context" });
   if (context === undefined) return checks;

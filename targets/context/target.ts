@@ -6,15 +6,15 @@ import { checkedProvider, factsOf, ownCluster } from "../program-parts.ts";
 
 const traits: TargetProgram["traits"] = (options): TargetTraits => ({
   name: "context",
-  serviceCidr: "0.0.0.0/0", // unknown of a foreign cluster; the ports in the policies still hold
+  serviceCidr: "0.0.0.0/0", // The ranges of an external cluster are unknown. NetworkPolicies still restrict the ports.
   apiServerCidr: "0.0.0.0/0",
   pullsImages: true,
   ...traitsIn(options),
 });
 
 /**
- * Any cluster of an existing kubeconfig context; without one, the cluster whose pod this program runs in, as that of the
- * Pulumi Kubernetes Operator does. Its images must be where it can pull them.
+ * The Pulumi side of the `context` target. Without a context, it uses the cluster in which this program runs, as under
+ * the Pulumi Kubernetes Operator. The cluster must be able to pull all images.
  */
 export const contextProgram: TargetProgram = {
   traits,

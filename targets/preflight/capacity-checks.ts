@@ -2,16 +2,18 @@ import { type Check, check } from "../../toolchain/doctor.ts";
 import type { Amounts, FreeCapacity } from "./free-capacity.ts";
 import { type Needs, type PodNeed, sum } from "./needs.ts";
 
-/** Oldest Kubernetes the objects we make are tested for: native sidecars and StatefulSet volume retention. */
+/**
+ * The oldest supported Kubernetes minor version. Orrery's objects use native sidecars and StatefulSet volume retention.
+ */
 const oldestMinor = 29;
-const rounding = 1e-9; // sums of tenths of a core
+const rounding = 1e-9; // This absorbs floating-point error in sums of fractional cores.
 
 /**
- * Compares what a graph asks for with what a cluster has left, in sum. Where pods may run, which node takes which, and the
- * quotas of a namespace are Kubernetes' business: it says so within seconds after the start.
+ * Compares the total requests of a deployment with the cluster's free capacity. Pod placement and namespace quotas are
+ * left to Kubernetes, which reports such problems within seconds of the deployment.
  *
- * @param where Options that lead a command to this cluster, each after a space
- * @param autoscales The cluster adds nodes on demand, so a lack of capacity is only a warning
+ * @param targetArgs The CLI options that select this cluster, each preceded by a space
+ * @param autoscales True if the cluster adds nodes on demand, so that a lack of capacity is only a warning
  */
 export function capacityChecks(needs: Needs, room: FreeCapacity, where = "", autoscales = false): Check[] {
   const mayGrow = (found: Check): Check =>
@@ -62,7 +64,7 @@ function roomCheck({ pods }: Needs, room: FreeCapacity, where: string): Check {
   );
 }
 
-/** The workload whose pods ask for most of what is scarce. */
+/** Describes the workload whose pods request the most of the scarce resource. */
 function largestOf(pods: readonly PodNeed[], scarce: keyof Amounts): string {
   const [largest] = [...pods].sort((one, other) => other[scarce] - one[scarce]);
   return largest === undefined ? "" : `, up to ${amountsText(largest, Math.ceil)} for a pod of ${largest.workload}`;
@@ -84,7 +86,7 @@ function storageCheck({ volumes, storageClasses }: Needs, room: FreeCapacity): C
   );
 }
 
-/** A cloud attaches a limited number of volumes to a node, often fewer than the node can run pods. */
+/** Checks the volume attachment limits. Cloud nodes can often attach fewer volumes than they can run pods. */
 function attachmentChecks({ volumes, storageClasses }: Needs, room: FreeCapacity): Check[] {
   const used = room.storageClasses.filter(
     ({ name, isDefault }) => storageClasses.includes(name) || (isDefault && storageClasses.includes("")),
@@ -97,7 +99,10 @@ function attachmentChecks({ volumes, storageClasses }: Needs, room: FreeCapacity
   });
 }
 
-/** Images of ours are loaded by `up` and `run`; those of registries are pulled. Neither stands in the way. */
+/**
+ * Reports the images that are not on the nodes yet. This is only a warning, because they are loaded or pulled during
+ * deployment.
+ */
 function imageCheck({ images }: Needs, room: FreeCapacity): Check {
   const missing = images.filter((image) => !room.images.includes(image));
   const found = missing.length === 0 ? "all on the nodes" : `to be loaded or pulled: ${missing.join(", ")}`;
@@ -109,7 +114,10 @@ function imageCheck({ images }: Needs, room: FreeCapacity): Check {
   return { name: "images", status, found, needed: `${images.length} images`, fix };
 }
 
-/** What is left is rounded down and what is needed up, so that "1.10 left, 1.10 needed" is never a refusal. */
+/**
+ * A rounding function. Free capacity is rounded down and requests are rounded up, so that a failed check never reads
+ * "1.10 left, 1.10 needed".
+ */
 type Rounding = (value: number) => number;
 
 const amountsText = ({ cpu, memory }: Amounts, round: Rounding): string =>

@@ -12,22 +12,22 @@ import type { Toleration } from "../../schema/placement/section.ts";
 import { answered, serverVersion } from "../kube-client.ts";
 import { amount, type PodSpec, requestsOf, sum } from "./needs.ts";
 
-/** Cores, and bytes of memory. */
+/** An amount of CPU, in cores, and memory, in bytes. */
 export interface Amounts {
   readonly cpu: number;
   readonly memory: number;
 }
 
-/** What a cluster has left. */
+/** The unallocated resources of a cluster. */
 export interface FreeCapacity extends Amounts {
   readonly version: string;
-  /** Nodes that take pods. */
+  /** The number of nodes that can schedule the pods. */
   readonly nodes: number;
-  /** Reasons why the others take none, each in words: `b is cordoned`. */
+  /** The reason why each other node cannot schedule the pods, such as `b is cordoned`. */
   readonly closedNodes: readonly string[];
-  /** Pods that it still takes. */
+  /** The number of additional pods that the nodes can run. */
   readonly pods: number;
-  /** Other experiments, and what their pods hold; the largest first. */
+  /** The other deployed experiments and their total pod requests, largest first. */
   readonly holders: readonly (Amounts & { readonly experiment: string })[];
   /** `attachments` is the number of volumes that the nodes can still attach; it is absent if the driver has no limit. */
   readonly storageClasses: readonly {
@@ -35,20 +35,20 @@ export interface FreeCapacity extends Amounts {
     readonly isDefault: boolean;
     readonly attachments?: number;
   }[];
-  /** References of images on the nodes, as far as nodes tell. */
+  /** The image references that the nodes report. The list may be incomplete. */
   readonly images: readonly string[];
-  /** Objects that this user may not make. */
+  /** The required permissions that this user lacks, such as `create namespaces`. */
   readonly refused: readonly string[];
 }
 
 const defaultClass = "storageclass.kubernetes.io/is-default-class";
 
 /**
- * Reads the free room of a cluster through its API; nothing is changed.
+ * Reads the free capacity of a cluster through its API. Changes nothing.
  *
- * @param own Namespaces whose pods count as free, since a deployment replaces them
- * @param tolerations Those of the pods that are to be deployed
- * @throws EnvironmentError when the cluster does not answer or refuses to tell
+ * @param replacedNamespaces The namespaces whose pods count as free capacity, because the deployment replaces them
+ * @param tolerations The tolerations of the pods to deploy
+ * @throws EnvironmentError if the cluster does not respond or denies a request
  */
 export async function freeCapacityOf(
   config: KubeConfig,
@@ -104,7 +104,10 @@ export async function freeCapacityOf(
   };
 }
 
-/** The number of volumes that each CSI driver can attach to a node, by `<node> <driver>`. Empty if this user may not read it. */
+/**
+ * Returns the number of volumes that each CSI driver can attach to a node, keyed by `<node> <driver>`. The map is empty
+ * if this user cannot list CSINodes.
+ */
 async function attachmentLimits(config: KubeConfig): Promise<ReadonlyMap<string, number | undefined>> {
   const { items } = await config
     .makeApiClient(StorageV1Api)
@@ -132,7 +135,7 @@ function holdersOf(pods: readonly V1Pod[]): FreeCapacity["holders"] {
     .sort((a, b) => b.cpu - a.cpu || b.memory - a.memory);
 }
 
-/** Kinds of objects that every experiment needs and this user may not make. */
+/** Returns the permissions that every experiment needs and this user lacks. */
 async function refusals(config: KubeConfig): Promise<string[]> {
   const api = config.makeApiClient(AuthorizationV1Api);
   const asked = [
@@ -158,7 +161,7 @@ export function usableNodes(nodes: readonly V1Node[], tolerations: readonly Tole
   return nodes.filter((node) => closedBecause(node, tolerations) === undefined);
 }
 
-/** Reason why a node takes no pods with these tolerations; undefined when it takes them. */
+/** Returns the reason why a node cannot schedule pods with these tolerations, or undefined if it can. */
 export function closedBecause({ spec, status }: V1Node, tolerations: readonly Toleration[] = []): string | undefined {
   if (status?.conditions?.some((one) => one.type === "Ready" && one.status === "True") !== true) return "is not ready";
   if (spec?.unschedulable === true) return "is cordoned";

@@ -10,13 +10,14 @@ export const architectureCheck = "image architecture";
 
 interface Cluster {
   readonly nodes: readonly V1Node[];
-  /** The nodes are containers on this machine. */
+  /** True if the nodes are containers on this machine. */
   readonly isLocal: boolean;
 }
 
 /**
- * Reports each image that is known to be for an architecture that no usable node has. One node is enough, because
- * network.nodeSelectorTerms can select it. Docker on a workstation may emulate the image, so there it is a warning.
+ * Reports each image that is known to require an architecture that no usable node has. One matching node is enough,
+ * because network.nodeSelectorTerms can select it. Docker on a workstation may emulate the image, so a mismatch there
+ * is only a warning.
  */
 export async function imageArchitectureChecks(
   experiment: Experiment,

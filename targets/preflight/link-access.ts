@@ -9,10 +9,10 @@ import { type Check, check } from "../../toolchain/doctor.ts";
 import { answered, coreApi, messageIn } from "../kube-client.ts";
 import { closedBecause } from "./free-capacity.ts";
 
-/** Objects of the agents that change links between pods. */
+/** The Kubernetes objects of the fault agents. */
 interface AgentObjects {
   readonly namespace: KubernetesObject;
-  /** Objects in it. */
+  /** The objects in the agents' namespace. */
   readonly inside: readonly KubernetesObject[];
 }
 
@@ -21,10 +21,10 @@ const otherwise =
   "use another cluster, or remove network.links and link faults. See docs/network-faults.md for their requirements.";
 
 /**
- * Checks that agents which change links between pods can run in a cluster. The API server is asked to make them without
- * keeping them, so rights and all policies of the cluster are in the answer.
+ * Checks that the agents for link faults can run in a cluster. Their objects are created in a dry run, so the result
+ * covers both RBAC and the cluster's admission policies.
  *
- * @throws EnvironmentError when the cluster does not answer
+ * @throws EnvironmentError if the cluster does not respond
  */
 export async function agentCheck(config: KubeConfig, { namespace, inside }: AgentObjects): Promise<Check> {
   return await answered(config, async () => {
@@ -39,9 +39,9 @@ export async function agentCheck(config: KubeConfig, { namespace, inside }: Agen
 }
 
 /**
- * Checks that agents can run in a cluster that give members faults.
+ * Checks that the agents for member faults can run in a cluster.
  *
- * @throws EnvironmentError when the cluster does not answer
+ * @throws EnvironmentError if the cluster does not respond
  */
 export async function memberAgentCheck(config: KubeConfig, { namespace, inside }: AgentObjects): Promise<Check> {
   return await answered(config, async () => {
@@ -55,10 +55,10 @@ export async function memberAgentCheck(config: KubeConfig, { namespace, inside }
 }
 
 /**
- * Checks that Chaos Mesh can change links between pods in a cluster.
+ * Checks that Chaos Mesh can inject link faults in a cluster.
  *
- * @param role The right to have it do so, which this user has to give away.
- * @throws EnvironmentError when the cluster does not answer
+ * @param role The role that grants access to Chaos Mesh, which this user must be allowed to create
+ * @throws EnvironmentError if the cluster does not respond
  */
 export async function chaosMeshCheck(config: KubeConfig, role: KubernetesObject): Promise<Check> {
   return await answered(config, async () => {
@@ -96,12 +96,13 @@ async function nodeReasons(config: KubeConfig): Promise<string[]> {
 }
 
 /**
- * Answers that say nothing of the agents. Their namespace is labelled for privileged pods, which the one that is asked
- * instead may not be; their pods are made by Kubernetes, not by this user; and some policies cannot be asked.
+ * Matches dry-run errors that do not apply to the real agents. Their namespace allows privileged pods, unlike the
+ * substitute namespace of the dry run. Their pods are created by a controller, not by this user. Some admission
+ * webhooks do not support dry runs.
  */
 const beside = /violates PodSecurity|cannot create resource "pods"|does not support dry run/;
 
-/** Everything the API server has against objects. */
+/** Creates the objects in a dry run and returns the API server's reasons for rejecting them. */
 async function refusals(config: KubeConfig, objects: readonly KubernetesObject[]): Promise<string[]> {
   const api = KubernetesObjectApi.makeApiClient(config);
   const refusal = async (object: KubernetesObject): Promise<{ readonly code: number; readonly why: string }> => {
@@ -110,12 +111,14 @@ async function refusals(config: KubeConfig, objects: readonly KubernetesObject[]
       return { code: 201, why: "" };
     } catch (error) {
       if (!(error instanceof ApiException)) throw error;
-      return { code: error.code, why: error.code === 409 ? "" : messageIn(error.body) }; // 409: it is there already
+      // HTTP 409 means that the object already exists.
+      return { code: error.code, why: error.code === 409 ? "" : messageIn(error.body) };
     }
   };
   const answers = objects.map(async (object) => {
     const { code, why } = await refusal(object);
-    // A namespace that is not there yet: the answer for another one has all but that namespace's own policies.
+    // If the namespace does not exist yet, retry in `default`. This tests everything except namespace-specific
+    // policies.
     const elsewhere = { ...object, metadata: { ...object.metadata, namespace: "default" } };
     return code === 404 ? (await refusal(elsewhere)).why : why;
   });

@@ -5,8 +5,9 @@ import { answered } from "../kube-client.ts";
 import type { GraphObject } from "./needs.ts";
 
 /**
- * Checks that each object of an experiment has a name of its own. Names are made by adding to others: the fault agents of `kv`
- * want the namespace of an experiment `kv-faults`, and a group of peers may be called as the conductor is.
+ * Checks that every object of an experiment has a unique name. Derived names can collide. For example, the fault agents
+ * of `kv` need the same namespace as an experiment named `kv-faults`, and a peer group can have the same name as the
+ * conductor.
  */
 export async function nameCheck(config: KubeConfig, graph: readonly GraphObject[], experiment: string): Promise<Check> {
   const names = graph.filter(({ type }) => type.startsWith("kubernetes:")).flatMap(({ inputs }) => nameOf(inputs));
@@ -27,13 +28,19 @@ export async function nameCheck(config: KubeConfig, graph: readonly GraphObject[
   );
 }
 
-/** `Namespace orrery-kv`, `Service orrery-kv/conductor`; nothing for an object that Pulumi names. */
+/**
+ * Returns an object's kind and name, such as `Namespace orrery-kv` or `Service orrery-kv/conductor`. Returns an empty
+ * list if Pulumi generates the name.
+ */
 function nameOf({ kind, metadata }: GraphObject["inputs"]): string[] {
   const { name, namespace } = (metadata ?? {}) as V1ObjectMeta;
   return name === undefined ? [] : [`${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`];
 }
 
-/** The experiment of each object that is in no namespace, for these objects' kinds; without the objects of this experiment. */
+/**
+ * Maps the cluster-scoped objects of other experiments to the experiment that owns them. Only the kinds that occur in
+ * `names` are listed.
+ */
 async function ownersOfOthers(
   config: KubeConfig,
   names: readonly string[],

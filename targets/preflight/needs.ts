@@ -1,25 +1,25 @@
 import { quantityToScalar } from "@kubernetes/client-node/dist/util.js";
 
-/** A rendered Pulumi resource, as far as it matters here. */
+/** The parts of a rendered Pulumi resource that the preflight checks read. */
 export interface GraphObject {
   readonly type: string;
   readonly inputs: Readonly<Record<string, unknown>>;
 }
 
-/** Requests of one pod: cores, and bytes of memory. */
+/** The resource requests of one pod, with CPU in cores and memory in bytes. */
 export interface PodNeed {
-  /** `Kind name` of the workload it belongs to. */
+  /** The workload that owns the pod, as `Kind name`. */
   readonly workload: string;
   readonly cpu: number;
   readonly memory: number;
 }
 
-/** Needs of a graph. */
+/** The pods, volumes and images that a rendered resource graph requires. */
 export interface Needs {
   readonly pods: readonly PodNeed[];
-  /** Bytes of each volume. */
+  /** The size of each volume, in bytes. */
   readonly volumes: readonly number[];
-  /** StorageClasses that are to make volumes; the empty string is the default one. */
+  /** The StorageClasses that must provision volumes. The empty string means the default class. */
   readonly storageClasses: readonly string[];
   readonly images: readonly string[];
 }
@@ -37,7 +37,7 @@ export interface PodSpec {
 
 interface Claim {
   readonly storageClassName?: string;
-  /** The volume it is for, when that is there already and no StorageClass has to make it. */
+  /** The existing volume that the claim binds to, in which case no StorageClass has to provision one. */
   readonly volumeName?: string;
   readonly resources?: { readonly requests?: Readonly<Record<string, string>> };
 }
@@ -49,7 +49,7 @@ interface WorkloadSpec extends Claim {
   readonly volumeClaimTemplates?: readonly { readonly spec?: Claim }[];
 }
 
-/** Requests of a rendered graph's Kubernetes objects once all run. */
+/** Returns the total requirements of a rendered graph's Kubernetes objects when all pods are running. */
 export function needsOf(graph: readonly GraphObject[]): Needs {
   const pods: PodNeed[] = [];
   const claims: Claim[] = [];
@@ -81,13 +81,13 @@ export function needsOf(graph: readonly GraphObject[]): Needs {
 
 function copiesOf(kind: string, spec: WorkloadSpec): number {
   if (kind === "StatefulSet" || kind === "Deployment") return spec.replicas ?? 1;
-  if (kind === "DaemonSet") return 1; // on each node; so it has to fit on one at least
+  if (kind === "DaemonSet") return 1; // A DaemonSet runs on every node, so at least one pod must fit.
   return kind === "Job" ? (spec.parallelism ?? 1) : 0;
 }
 
 /**
- * Cores and bytes the scheduler reserves for a pod: its containers and sidecars together, or one init container where
- * that is more.
+ * Returns the cores and bytes that the scheduler reserves for a pod. This is the sum of its containers and sidecars, or
+ * the largest init container if that is greater.
  */
 export function requestsOf(spec: PodSpec): { readonly cpu: number; readonly memory: number } {
   const init = spec.initContainers ?? [];
@@ -101,7 +101,7 @@ export function requestsOf(spec: PodSpec): { readonly cpu: number; readonly memo
   return { cpu: of("cpu"), memory: of("memory") };
 }
 
-/** A Kubernetes quantity as a number; 0 where there is none. */
+/** Parses a Kubernetes quantity. Returns 0 for undefined. */
 export function amount(quantity: string | undefined): number {
   return quantity === undefined ? 0 : Number(quantityToScalar(quantity));
 }

@@ -65,7 +65,7 @@ function amd64Check(nodes: readonly V1Node[], name: string, alternative: string)
 
 const nameOf = ({ metadata }: V1Node): string => metadata?.name ?? "";
 
-/** Checks that the nodes and zones that faults name exist. */
+/** Checks that the nodes and zones targeted by faults exist. */
 function placeChecks(experiment: Experiment, nodes: readonly V1Node[]): Check[] {
   const zones = new Set(nodes.flatMap(({ metadata }) => metadata?.labels?.[zoneLabel] ?? []));
   const known = { node: nodes.map(nameOf), zone: [...zones].sort() };

@@ -4,7 +4,7 @@ import { networkSelector } from "../../schema/network/member-pods.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
 import { answered, coreApi } from "../kube-client.ts";
 
-/** Provisioners whose volumes are folders of a node or of a file server, in their own names. */
+/** Matches the names of provisioners whose volumes are folders on a node or a file server. */
 const folders = /local-path|hostpath|\bnfs\b|\befs\b|azurefile|cephfs|filestore/;
 const provisionedBy = "pv.kubernetes.io/provisioned-by";
 const usual = "storageclass.kubernetes.io/is-default-class";
@@ -14,21 +14,22 @@ const needed = "volumes with dedicated file systems";
 const blockVolumesFix =
   "Use a cluster with block volumes, such as the embedded cluster or a cloud cluster, or remove the power faults.";
 
-/** The result of {@link powerCheck} for a cluster with folder volumes that does not run yet. */
+/** Returns the {@link powerCheck} result for a target with folder volumes whose cluster is not running yet. */
 export const folderVolumesCheck = (target: string): Check =>
   check(name, false, `volumes of ${target} are folders`, needed, blockVolumesFix);
 
-/** The volumes that members have, or are to get. */
+/** The location of the existing or planned member volumes. */
 export interface MemberVolumes {
   readonly namespace: string;
-  /** Absent for the cluster's default. */
+  /** The StorageClass, or undefined for the cluster's default. */
   readonly storageClass: string | undefined;
 }
 
 /**
- * Checks that members' volumes have file systems of their own: a power failure would hit others, too, if they had not.
+ * Checks that member volumes have dedicated file systems. On a shared file system, a power fault would also affect
+ * other volumes.
  *
- * @throws EnvironmentError when the cluster does not answer
+ * @throws EnvironmentError if the cluster does not respond
  */
 export async function powerCheck(config: KubeConfig, { namespace, storageClass }: MemberVolumes): Promise<Check> {
   return await answered(config, async () => {
@@ -52,7 +53,7 @@ export async function powerCheck(config: KubeConfig, { namespace, storageClass }
   });
 }
 
-/** The agents look at volumes of other kinds before they do anything to them. */
+/** Returns true if a volume is known to be a folder. The fault agents verify other volumes before they act on them. */
 function isFolder({ metadata, spec }: V1PersistentVolume): boolean {
   const { [provisionedBy]: by = "", [ownFileSystem]: own } = metadata?.annotations ?? {};
   return (

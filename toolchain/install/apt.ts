@@ -9,10 +9,10 @@ import { withLock } from "../lock.ts";
 import { runTask } from "../progress.ts";
 import type { ToolContext } from "../tool-spec.ts";
 
-/** The part of a tool's context that work with Debian packages needs. */
+/** The part of the tool context that is needed to download and unpack Debian packages. */
 export type PackageContext = Pick<ToolContext, "home" | "progress" | "signal">;
 
-/** Hooks that the system may have configured act on the system's folders, so none of them may run. */
+/** The apt hooks to disable, because hooks configured by the system would modify system folders. */
 const hooks = [
   "APT::Update::Pre-Invoke",
   "APT::Update::Post-Invoke",
@@ -21,27 +21,29 @@ const hooks = [
   "DPkg::Post-Invoke",
   "DPkg::Pre-Install-Pkgs",
 ];
-/** The C library has to match the loader of this system, so the system's own is always used. */
+/**
+ * Matches the C library packages. The C library must match this system's loader, so the installed copy is always used.
+ */
 const neverUnpacked = /^(libc6|libc-bin|libc6-dev|locales)_/;
 
-/** True where this system has the Debian package tools. */
+/** Returns true if this system has apt-get and dpkg-deb. */
 export async function hasApt(): Promise<boolean> {
   const runs = async (name: string) => (await ifMissing(exec(name, ["--version"]), undefined))?.code === 0;
   return (await runs("apt-get")) && (await runs("dpkg-deb"));
 }
 
 /**
- * The configuration of a package manager whose every written file lies in `root`: lists, archives, logs, locks and a
- * copy of the status of installed packages. Read after the system's own, whose sources, keys and proxies it keeps.
+ * Returns an apt configuration that writes all files below `root`: lists, archives, logs, locks and a copy of the dpkg
+ * status. apt reads it after the system configuration, so the system's sources, keys and proxies still apply.
  *
- * @param indexTargets Extra indexes (icons, file lists) the system would download and we have no use for
+ * @param indexTargets The unneeded indexes (icons, file lists) that apt would otherwise download
  */
 export function aptConfiguration(root: string, indexTargets: readonly string[]): string {
   return [
     ...hooks.map((hook) => `#clear ${hook};`),
     `Dir::State "${root}/state";`,
     `Dir::State::lists "lists";`,
-    // apt locks the folder of the status file, which thereby is ours too.
+    // apt locks the folder of the status file, so using a copy keeps that lock private too.
     `Dir::State::status "${root}/state/status";`,
     `Dir::State::extended_states "${root}/state/extended_states";`,
     `Dir::Cache "${root}/cache";`,
@@ -49,7 +51,7 @@ export function aptConfiguration(root: string, indexTargets: readonly string[]):
     `Dir::Cache::pkgcache "pkgcache.bin";`,
     `Dir::Cache::srcpkgcache "srcpkgcache.bin";`,
     `Dir::Log "${root}/log";`,
-    // apt's download user cannot enter a home folder; the signatures are what is relied on.
+    // apt's sandbox user cannot access a home folder. Package signatures still protect the downloads.
     `APT::Sandbox::User "root";`,
     `APT::Update::Error-Mode "any";`,
     `Acquire::Languages "none";`,
@@ -62,16 +64,16 @@ export function aptConfiguration(root: string, indexTargets: readonly string[]):
 }
 
 /**
- * What comes along with packages: nothing, what they need that this system does not have, or all that they need, for a
- * system that has nothing yet.
+ * Selects the dependencies to download with packages: none (`alone`), those that this system lacks (`missing`), or all
+ * of them (`complete`).
  */
 type Company = "alone" | "missing" | "complete";
 
 /**
- * Downloads packages and what comes along with them. Nothing is installed.
+ * Downloads packages and the selected dependencies without installing them.
  *
- * @param use Takes what it needs of the archives, which are removed afterwards
- * @throws EnvironmentError when they cannot be had
+ * @param use Processes the archives, which are deleted afterward
+ * @throws EnvironmentError if the packages cannot be downloaded
  */
 export async function downloadPackages<Result>(
   context: PackageContext,
@@ -89,10 +91,13 @@ export async function downloadPackages<Result>(
   return await withLock(join(home.locks, "apt"), fetchAndUse, { signal, onWait });
 }
 
-/** Messages of apt about sources that failed, by home: a process fetches the lists once. */
+/**
+ * apt's errors for failed sources, by Orrery home. An entry also records that this process has already updated the
+ * package lists.
+ */
 const fetchedLists = new Map<string, string>();
 
-/** {@link downloadPackages} for whoever holds the lock. */
+/** Implements {@link downloadPackages}. The caller must hold the apt lock. */
 async function downloadAlone(context: PackageContext, names: readonly string[], company: Company): Promise<string[]> {
   const { home, signal } = context;
   const config = await prepareApt(home);
@@ -104,7 +109,7 @@ async function downloadAlone(context: PackageContext, names: readonly string[], 
   });
 }
 
-/** Unpacks archives into a folder, all but the C library. */
+/** Unpacks archives into a folder. Skips the C library unless `withCLibrary` is set. */
 export async function unpackArchives(
   archives: readonly string[],
   folder: string,
@@ -117,7 +122,7 @@ export async function unpackArchives(
   }
 }
 
-/** The list of installed packages of a system that has none. */
+/** The path of an empty dpkg status file, which makes apt assume that no packages are installed. */
 const noPackages = "state/no-packages";
 
 async function prepareApt(home: OrreryHome): Promise<string> {
@@ -127,7 +132,7 @@ async function prepareApt(home: OrreryHome): Promise<string> {
   const status = join(home.apt, "state/status");
   await copyFile("/var/lib/dpkg/status", status);
   const { atime, mtime } = await stat("/var/lib/dpkg/status");
-  await utimes(status, atime, mtime); // with another time, apt would not believe its own cache
+  await utimes(status, atime, mtime); // apt would discard its cache if the modification time differed.
   const dump = await run("apt-config", ["dump", "--format", "%F%n", "Acquire::IndexTargets::deb"]);
   const targets = new Set<string>();
   for (const line of dump.split("\n")) {
@@ -142,9 +147,10 @@ async function prepareApt(home: OrreryHome): Promise<string> {
 }
 
 /**
- * Fetches the lists. One source that fails, of many, matters only when it has the wanted packages.
+ * Updates the package lists. A failed source is not an error yet, because it matters only if it has the requested
+ * packages.
  *
- * @returns what apt says about sources that failed
+ * @returns apt's error output for the failed sources
  */
 async function updateLists({ progress, signal }: PackageContext, config: string): Promise<string> {
   const task = "package lists";
@@ -162,7 +168,7 @@ async function fetchArchives(
   company: Company,
 ): Promise<string[]> {
   const archives = join(home.apt, "cache/archives");
-  await freshFolder(archives); // what is in it afterwards is what apt found necessary
+  await freshFolder(archives); // After the download, the folder contains exactly the archives that apt selected.
   await mkdir(join(archives, "partial"));
   const task = `packages ${names.join(", ")}`;
   let done = 0;
@@ -179,7 +185,8 @@ async function fetchArchives(
       const { code, stderr } = await exec("apt-get", ["-c", config, ...install], options);
       if (code !== 0 && hasPlan) throw new Error(`apt-get exited with ${code}: ${stderr.trim()}`);
     }
-    // Packages that conflict with installed ones, or are installed already, are fetched without what they need.
+    // Packages that are already installed, or that conflict with installed ones, are downloaded without their
+    // dependencies.
     const present = (await readdir(archives)).map(packageOf);
     const missing = names.filter((name) => !present.includes(name));
     if (missing.length > 0) await run("apt-get", ["-c", config, "-q", "download", ...missing], options);
@@ -198,7 +205,11 @@ function aptEnvironment(): NodeJS.ProcessEnv {
   return { ...process.env, LC_ALL: "C", DEBIAN_FRONTEND: "noninteractive" };
 }
 
-/** @param problem What apt said about its lists */
+/**
+ * Returns the error for packages that cannot be downloaded.
+ *
+ * @param problem apt's error output from updating the package lists
+ */
 function unavailable(names: readonly string[], cause: unknown, problem: string): EnvironmentError {
   const what = `The packages ${names.join(", ")} cannot be downloaded: ${(cause as Error).message}`;
   const offered = `Check that the distribution offers them (apt-cache policy ${names.join(" ")}), or install them yourself.`;

@@ -2,24 +2,32 @@ import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type ProgressStep, startEta } from "../progress.ts";
 
-/** Makes Go list each package that has to be compiled: how many others it depends on, its folder and its files. */
+/** The `go list` template that prints each package to be compiled, with its dependency count, folder and files. */
 export const staleFormat = '{{if .Stale}}{{.ImportPath}}\t{{len .Deps}}\t{{.Dir}}\t{{join .GoFiles "\t"}}{{end}}';
 
 /**
- * Starting a compiler takes as long as this many bytes of source, and what it reads of each dependency as this many.
- * Fitted to the packages of Kubernetes: the time left is then right within a quarter from the first minute on.
+ * The compile cost of starting the compiler for a package and of reading each dependency, as equivalent bytes of
+ * source. The values are fitted to the Kubernetes packages, for which the estimated time is within 25 % after the first
+ * minute.
  */
 const bytesPerPackage = 7_000;
 const bytesPerDependency = 200;
 
-/** The packages that a build has to compile. */
+/** Tracks the progress of a Go build through the packages that it must compile. */
 export interface CompileWork {
   readonly size: number;
-  /** Progress of the build when it begins with a package; undefined for packages that are not counted. */
+  /**
+   * Records that a package has started compiling, and returns the build's progress. Returns undefined for untracked
+   * packages.
+   */
   readonly begins: (path: string, now?: number) => ProgressStep | undefined;
 }
 
-/** @param costs How long each package takes, in proportion: they differ a thousandfold */
+/**
+ * Creates a progress tracker for a build.
+ *
+ * @param costs The relative compile time of each package. The times vary by a factor of a thousand.
+ */
 export function followCompiler(costs: ReadonlyMap<string, number>, startedAt = Date.now()): CompileWork {
   const eta = startEta(0, startedAt);
   const allCosts = [...costs.values()].reduce((sum, cost) => sum + cost, 0);
@@ -35,7 +43,7 @@ export function followCompiler(costs: ReadonlyMap<string, number>, startedAt = D
   return { size: costs.size, begins };
 }
 
-/** Reads what Go has listed in {@link staleFormat}. */
+/** Creates a progress tracker from `go list` output in {@link staleFormat}. */
 export async function compileWork(listed: string): Promise<CompileWork> {
   const packages = listed.split("\n").filter((line) => line.includes("\t"));
   const costs = packages.map(async (line): Promise<[string, number]> => {

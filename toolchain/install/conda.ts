@@ -10,10 +10,13 @@ import type { Platform, ToolContext, ToolSpec } from "../tool-spec.ts";
 import { requireDigest } from "./download.ts";
 import { ReleaseUnavailable } from "./release.ts";
 
-/** Programs that know where conda-forge is, and how this machine gets there. */
+/** The supported conda clients. They are used because they already have this machine's mirror and proxy settings. */
 const clients = ["micromamba", "mamba", "conda"];
 
-/** Finds the program that fetches packages of conda-forge; undefined where none can, or the user wants no downloads. */
+/**
+ * Returns the path of a conda client. Returns undefined if none is installed, the platform is unsupported, or downloads
+ * are disabled.
+ */
 export async function condaClient(platform: Platform, environment: NodeJS.ProcessEnv): Promise<string | undefined> {
   if (platform !== "linux-x64" || offline() !== undefined) return undefined;
   for (const program of clients) {
@@ -24,10 +27,10 @@ export async function condaClient(platform: Platform, environment: NodeJS.Proces
 }
 
 /**
- * Makes a tool from packages of conda-forge. A client of it fetches and unpacks them; nothing is installed.
+ * Installs a tool into the cache from conda-forge packages. The conda client only downloads and unpacks them.
  *
- * @throws ReleaseUnavailable when they cannot be had
- * @throws EnvironmentError when a package is not the one that the table means
+ * @throws ReleaseUnavailable if the packages cannot be downloaded
+ * @throws EnvironmentError if a package does not match its pinned digest
  */
 export async function makeFromConda(
   { home, platform, environment, progress, signal }: ToolContext,
@@ -42,7 +45,7 @@ export async function makeFromConda(
   }
   const work = join(home.downloads, `${name}-conda`);
   await rm(work, { recursive: true, force: true });
-  // An environment that is there is not added to the user's list of environments, as a new one would be.
+  // Create the environment by hand, because the client would add a new environment to the user's environment list.
   await mkdir(join(work, "environment/conda-meta"), { recursive: true });
   await writeFile(join(work, "environment/conda-meta/history"), "");
   const archives = join(work, "packages");

@@ -1,10 +1,16 @@
 import type { ToolSpec } from "../tool-spec.ts";
 
-/** A tool of the distribution's packages; Fedora's are named in errors. */
+/**
+ * Returns the common fields of a tool that comes from a distribution package. The Fedora name is used only in error
+ * messages.
+ */
 const packaged = (debian: string, fedora: string = debian) =>
   ({ version: "distribution", packages: { debian, fedora } }) as const;
 
-/** Tools of the distribution, in whatever version it has: a copy on PATH that is accepted, else its packages, unpacked. */
+/**
+ * The tools that come from the distribution, with no pinned version. An accepted copy on PATH is preferred over
+ * unpacking the packages.
+ */
 export const distributionTools = {
   containerd: {
     ...packaged("containerd"),
@@ -19,7 +25,8 @@ export const distributionTools = {
   "cni-plugins": {
     ...packaged("containernetworking-plugins"),
     programs: ["host-local", "loopback", "portmap", "ptp"],
-    // The plugins of the distribution do not know their own version; what they speak is what matters.
+    // The distribution's plugins do not report their version, so the probe checks the supported CNI specification
+    // version.
     probe: { command: ["host-local", "--version"], pattern: /supported:.*\b(1\.\d+\.\d+)/, min: "1.0.0" },
     programFolder: "usr/lib/cni",
     folders: ["/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni"],
@@ -60,14 +67,14 @@ export const distributionTools = {
       "s6-svok",
       "s6-log",
       "s6-svlisten1",
-      "s6-ftrigrd", // s6-svc starts them to wait
+      "s6-ftrigrd", // s6-svc starts these two helpers to wait for a service.
     ],
   },
   busybox: {
     ...packaged("busybox-static", "busybox"),
     programs: ["busybox"],
     probe: { command: ["busybox", "--help"], pattern: /BusyBox v(\d+\.\d+\.\d+)/, min: "1.30.0" },
-    // It is copied into images, so it has to be the static one; a copy on PATH seldom is.
+    // BusyBox is copied into images, so it must be statically linked. A copy on PATH seldom is.
     neverFromPath: true,
   },
   iproute2: {
@@ -83,11 +90,11 @@ export const distributionTools = {
   chromium: {
     ...packaged("chromium"),
     programs: ["chromium"],
-    // The first with light-dark() in style sheets.
+    // This is the first version that supports light-dark() in CSS.
     probe: { command: ["chromium", "--version"], pattern: /Chromium (\d+\.\d+\.\d+)/, min: "123.0.0" },
   },
-  /** For tests: what images are pushed to. */
+  /** A registry that tests push images to. */
   "docker-registry": { ...packaged("docker-registry", "docker-distribution"), programs: ["docker-registry"] },
-  /** For tests: Docker Engine where the machine has none of its own. */
+  /** Docker Engine, for tests on machines that do not have it installed. */
   "docker-engine": { ...packaged("docker.io", "moby-engine"), programs: ["docker", "dockerd", "docker-proxy"] },
 } as const satisfies Record<string, ToolSpec>;

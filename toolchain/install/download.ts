@@ -13,7 +13,7 @@ const attempts = 4;
 /** A file to download. */
 export interface Download {
   readonly url: string;
-  /** The file to write; what an earlier attempt left in it is continued. */
+  /** The destination file. A partial file from an earlier attempt is resumed. */
   readonly path: string;
   readonly sha256: string;
   readonly progress: Progress;
@@ -21,11 +21,10 @@ export interface Download {
 }
 
 /**
- * Downloads a file and checks it. A download that broke off, in this process or an earlier one, goes on behind the
- * bytes that are there.
+ * Downloads a file and verifies its digest. Resumes a download that was interrupted in this or an earlier process.
  *
- * @throws NetworkError when the file cannot be had; what has come stays for the next attempt
- * @throws EnvironmentError when the content is not what was announced; the file is removed
+ * @throws NetworkError if the download fails. The partial file is kept for the next attempt.
+ * @throws EnvironmentError if the digest does not match. The file is deleted.
  */
 export async function download(request: Download): Promise<void> {
   const task = `download ${basename(new URL(request.url).pathname)}`;
@@ -34,7 +33,7 @@ export async function download(request: Download): Promise<void> {
     const resumed = await sizeOf(request.path);
     await transfer(request, task);
     if ((await sha256Of(request.path)) !== request.sha256 && resumed > 0) {
-      // The part that was there may have been the beginning of another file.
+      // The partial file may have belonged to a different download.
       await rm(request.path);
       await transfer(request, task);
     }
@@ -44,9 +43,9 @@ export async function download(request: Download): Promise<void> {
 }
 
 /**
- * Checks a file that was downloaded.
+ * Verifies the digest of a downloaded file.
  *
- * @throws EnvironmentError when it is not what was announced; it is removed then
+ * @throws EnvironmentError if the digest does not match. The file is deleted.
  */
 export async function requireDigest(path: string, sha256: string, name: string = basename(path)): Promise<void> {
   const found = await sha256Of(path);
@@ -58,7 +57,7 @@ export async function requireDigest(path: string, sha256: string, name: string =
   );
 }
 
-/** Tries a few times, each behind what has come so far. */
+/** Downloads with retries. Each attempt resumes after the bytes already received. */
 async function transfer(request: Download, task: string): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -77,7 +76,7 @@ async function continueTransfer(request: Download, task: string): Promise<void> 
   const headers: Record<string, string> = have > 0 ? { range: `bytes=${have}-` } : {};
   const response = await get(request.url, headers, request.signal);
   if (response.status === 416) {
-    // Everything is there already, or the file became shorter: the digest tells which.
+    // Either the download is already complete or the remote file became shorter. The digest check detects which.
     await response.body?.cancel();
     return;
   }

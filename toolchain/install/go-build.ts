@@ -15,20 +15,22 @@ import { type GoBuild, linkerFlags, type ToolContext, type ToolSpec, type Versio
 import { type CompileWork, compileWork, staleFormat } from "./compile-work.ts";
 import { placeStandIns } from "./go-substitutes.ts";
 
-/** From this version on, the Go command fetches the version that a module asks for. */
+/**
+ * The oldest supported Go version. From this version on, the go command downloads the toolchain that a module requires.
+ */
 export const oldestGo = "1.21";
 
 const installGo = `Install Go ${oldestGo} or later (https://go.dev/dl, or the package golang-go where it is new enough) and put it on PATH.`;
 
-/** Go's caches grow by about this much for a second of compiling. */
+/** The approximate growth of Go's caches per CPU second of compilation, in bytes. */
 const bytesPerCpuSecond = 7_000_000;
 
 /**
- * Builds a tool with the Go compiler on PATH; module downloads are checked against go.sum. Builds of all processes
- * that share the cache run one after the other. What an interrupted build has compiled is not compiled again.
+ * Builds a tool with the Go compiler on PATH. Module downloads are verified against go.sum. Builds are serialized
+ * across all processes that share the cache, and an interrupted build keeps its compiled packages.
  *
- * @param tried the ways that failed before, for the error
- * @throws EnvironmentError when Go is missing or too old, or the build fails
+ * @param tried The installation methods that have already failed, for the error message
+ * @throws EnvironmentError if Go is missing or too old, or the build fails
  */
 export async function buildWithGo(
   context: ToolContext,
@@ -52,10 +54,10 @@ export async function buildWithGo(
 }
 
 /**
- * Runs a script that builds a program from the module proxy into a folder, with the caches of the other Go builds.
+ * Runs a script that builds a program from the module proxy into a folder. It shares the caches of the other Go builds.
  *
  * @param program `<package>@<version>`
- * @throws EnvironmentError when Go is missing or too old, or the build fails
+ * @throws EnvironmentError if Go is missing or too old, or the build fails
  */
 export async function runGoInstall(
   script: string,
@@ -76,7 +78,11 @@ export async function runGoInstall(
   );
 }
 
-/** @throws EnvironmentError when Go is missing or too old to build a program */
+/**
+ * Checks that Go is available to build a program.
+ *
+ * @throws EnvironmentError if Go is missing or too old
+ */
 export async function requireGo(home: OrreryHome, program: string): Promise<void> {
   const found = await findProgram(goProbe, goEnvironment(home, process.env), {});
   if (found.programs !== undefined) return;
@@ -84,10 +90,10 @@ export async function requireGo(home: OrreryHome, program: string): Promise<void
 }
 
 /**
- * Removes Go's caches below `ORRERY_CACHE`, which are needed only while something is still to be built. Caches the
- * user chose are left alone.
+ * Removes Go's caches below `ORRERY_CACHE`, which are needed only until all tools are built. User-configured caches are
+ * kept.
  *
- * @returns true when there were any
+ * @returns true if a cache was removed
  */
 export async function pruneBuildCache(
   home: OrreryHome,
@@ -103,16 +109,20 @@ export async function pruneBuildCache(
       const path = join(home.go, folder);
       const discarded = `${path}.discarded`;
       await rm(discarded, { recursive: true, force: true });
-      await ifMissing(rename(path, discarded), undefined); // a Go command of somebody else may be writing there
+      // Rename first, because another go command may be writing to the folder.
+      await ifMissing(rename(path, discarded), undefined);
       if (!existsSync(discarded)) continue;
       found = true;
-      await run("rm", ["-rf", discarded]); // for a hundred thousand files it takes less than half of the time that Node.js takes
+      await run("rm", ["-rf", discarded]); // For 100,000 files, rm takes less than half the time that Node.js needs.
     }
     return found;
   });
 }
 
-/** Environment of the Go command: nothing it writes lies outside the cache, unless the user has said where. */
+/**
+ * Returns the environment for the go command. Go then writes only inside the Orrery cache, unless the user has
+ * configured other locations.
+ */
 export function goEnvironment(home: OrreryHome, environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const user = environment.HOME ?? homedir();
   const config = environment.XDG_CONFIG_HOME ?? join(user, ".config");
@@ -121,22 +131,23 @@ export function goEnvironment(home: OrreryHome, environment: NodeJS.ProcessEnv):
     CGO_ENABLED: "0",
     GOFLAGS: "-mod=readonly -trimpath -buildvcs=false -modcacherw",
     GOWORK: "off",
-    GOTOOLCHAIN: "auto", // an older Go fetches the one that a module asks for
+    GOTOOLCHAIN: "auto", // An older Go downloads the toolchain version that a module requires.
     GOPATH: join(home.go, "path"),
     GOCACHE: environment.GOCACHE || join(home.go, "build"),
     GOMODCACHE: environment.GOMODCACHE || join(home.go, "mod"),
     GOTMPDIR: join(home.go, "tmp"),
     ...collectorSettings(environment),
-    // Go counts its own use below the configuration folder; the user's settings are still read from where they are.
+    // Go writes telemetry to the configuration folder, so that folder is redirected. GOENV still points to the user's
+    // settings.
     GOENV: environment.GOENV || join(config, "go", "env"),
     XDG_CONFIG_HOME: join(home.go, "config"),
   };
 }
 
 /**
- * A compiler lives for seconds at most and is started thousands of times: collecting garbage costs it a fifth of its
- * time. It goes without where each of those that run side by side can have a gibibyte, and may take no more than its
- * share.
+ * Returns the garbage collector settings for the Go compiler. Thousands of short-lived compiler processes each spend a
+ * fifth of their time on garbage collection. If each concurrent process can have 1 GiB, collection is replaced with a
+ * memory limit.
  */
 function collectorSettings(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const share = process.availableMemory() / 2 / availableParallelism();
@@ -163,14 +174,14 @@ async function buildOne(context: ToolContext, build: GoBuild, bin: string): Prom
   for (const link of build.links ?? []) await symlink(build.output, join(bin, link));
 }
 
-/** Nobody debugs these programs: without the descriptions for debuggers, compiling takes a seventh less. */
+/** Returns the compiler flags of a build. Debug information is omitted, which cuts compile time by a seventh. */
 export function compilerFlags({ tags = [], inlined }: Pick<GoBuild, "tags" | "inlined">): string[] {
   const packages = inlined?.map((pattern) => `-gcflags=${pattern}=-dwarf=false`) ?? [];
   const others = inlined === undefined ? "-dwarf=false" : "-dwarf=false -l";
   return [`-gcflags=all=${others}`, ...packages, ...(tags.length === 0 ? [] : ["-tags", tags.join(" ")])];
 }
 
-/** Downloads the modules that are missing, and finds out what has to be compiled. */
+/** Downloads missing modules and determines which packages must be compiled. */
 async function prepareBuild(
   context: ToolContext,
   build: GoBuild,
@@ -198,10 +209,10 @@ async function prepareBuild(
 }
 
 /**
- * Asks for room for what is about to be compiled. Caches that are there have most of it; those of the user are where the
- * user wants them.
+ * Checks that there is enough disk space for a build. No extra space is required if the module cache already exists or
+ * is user-configured.
  *
- * @throws EnvironmentError when the disk has less
+ * @throws EnvironmentError if there is too little free space
  */
 export async function requireBuildSpace(
   { home, environment }: Pick<ToolContext, "home" | "environment">,
@@ -212,10 +223,14 @@ export async function requireBuildSpace(
   await requireDiskSpace(home.cache, minimumFreeBytes + more);
 }
 
-/** Asks for the version of the Go command. */
+/** The version probe for the go command. */
 export const goProbe = { command: ["go", "version"], pattern: /go(\d+\.\d+(?:\.\d+)?)/, min: oldestGo } as const;
 
-/** @throws EnvironmentError when a compiler is missing or too old */
+/**
+ * Checks that Go is available, and also a C compiler if the build uses cgo.
+ *
+ * @throws EnvironmentError if a compiler is missing or too old
+ */
 async function requireCompilers(context: ToolContext, name: string, spec: ToolSpec, tried: readonly string[]) {
   const require = async (probe: VersionProbe, fix: string): Promise<void> => {
     const environment = goEnvironment(context.home, context.environment);

@@ -3,17 +3,17 @@ import { cp, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { type ExecOptions, run } from "../exec.ts";
 
-/** Folders of the stand-ins, and of the modules that get them. */
+/** The folders for the substitute packages and the patched module copies. */
 export interface StandInFolders {
-  /** Holds a folder for each import path that is replaced. */
+  /** The source folder, which has a subfolder for each replaced import path. */
   readonly from: string;
-  /** Is emptied first. */
+  /** The destination folder for the module copies. It is emptied first. */
   readonly to: string;
 }
 
 /**
- * Helpers of tests that upstream compiles into its programs, with a test client of one package for each version of each
- * API group.
+ * Test helpers that upstream compiles into its programs. They import a fake client that has one package for each
+ * version of each API group.
  */
 const testHelpers = [
   "k8s.io/apiserver/pkg/admission/plugin/policy/generic/policy_test_context.go",
@@ -21,10 +21,11 @@ const testHelpers = [
 ];
 
 /**
- * Leaves the heaviest packages out of a build. Go can replace modules, not packages: so each module is copied from Go's
- * cache, where it has been checked against go.sum, and gets our small package wherever we have one of that import path.
+ * Excludes the heaviest packages from a build. Go can replace only entire modules, so each module is copied from Go's
+ * cache, where it was verified against go.sum. Packages in the copy are then overwritten with Orrery's small
+ * substitutes.
  *
- * @param options Environment of the Go command, and the folder of the module that is built
+ * @param options The environment of the go command, and the folder of the module to build
  * @returns the flag that makes Go build with the copies
  */
 export async function placeStandIns(
@@ -41,9 +42,9 @@ export async function placeStandIns(
     const [module = "", source = ""] = line.split("\t");
     const copy = join(to, module);
     await mkdir(dirname(copy), { recursive: true });
-    await run("cp", ["-R", source, copy]); // thousands of files: Node.js takes seconds
-    await run("chmod", ["-R", "u+w", copy]); // Go may keep its cache read-only
-    await run("find", [copy, "-name", "*_test.go", "-delete"]); // Go would read them
+    await run("cp", ["-R", source, copy]); // Node.js would take seconds to copy these thousands of files.
+    await run("chmod", ["-R", "u+w", copy]); // Go's module cache may be read-only.
+    await run("find", [copy, "-name", "*_test.go", "-delete"]); // Go would otherwise parse the test files.
     if (existsSync(join(from, module))) await replacePackages(join(from, module), copy);
     replaced.push(`-replace=${module}=${copy}`);
   }
@@ -56,10 +57,10 @@ export async function placeStandIns(
   return `-modfile=${goMod}`;
 }
 
-/** The module of Kubernetes' clients. */
+/** The module path of the Kubernetes Go client. */
 export const kubernetesClient = "k8s.io/client-go";
 
-/** API groups that our programs and the Kubernetes plugin ask for; the compiler says when one is missing. */
+/** The API groups that Orrery's programs and the Kubernetes plugin use. A missing group causes a compile error. */
 const watched = ["coordination", "core", "networking", "storage"];
 const groupsIn = {
   "kubernetes/clientset.go": [...watched, "apiserverinternal", "apps", "batch", "discovery"],
@@ -67,8 +68,8 @@ const groupsIn = {
 };
 
 /**
- * Upstream's client has all API groups, and everything that belongs to them is compiled. Its files are generated, with lines for
- * each group: those of groups that nobody asks for are left out.
+ * Removes the unused API groups from a copy of client-go, so that they are not compiled. The affected files are
+ * generated and have predictable lines for each group.
  */
 export async function leaveOutGroups(client: string): Promise<void> {
   for (const [file, groups] of Object.entries(groupsIn)) {
@@ -79,18 +80,19 @@ export async function leaveOutGroups(client: string): Promise<void> {
       text = text
         .replace(line, "")
         .replace(new RegExp(`^func .*\\b${name}\\..*\\n.*\\n}\\n`, "m"), "")
-        .replace(new RegExp(`^.*\\b${name}\\.NewForConfig.*\\n(.*\\n){3}`, "m"), "") // with its check for an error
+        // This also removes the error check that follows the call.
+        .replace(new RegExp(`^.*\\b${name}\\.NewForConfig.*\\n(.*\\n){3}`, "m"), "")
         .replaceAll(new RegExp(`^.*\\b${name}\\..*\\n`, "gm"), "");
     }
     await writeFile(join(client, file), text);
   }
-  // Finds the informer of any resource by its name, which nobody does.
+  // This file looks up informers by resource name, which none of the programs need.
   const generic = join(client, "informers/generic.go");
   const text = await readFile(generic, "utf8");
   await writeFile(generic, text.replaceAll(/^\tcase .*\n.*\n|^\t\w+ "k8s\.io\/api\/.*\n/gm, ""));
 }
 
-/** Puts each of our packages in the place of the module's own. */
+/** Replaces packages in a module copy with Orrery's substitutes. */
 async function replacePackages(from: string, copy: string): Promise<void> {
   for (const entry of await readdir(from, { recursive: true, withFileTypes: true })) {
     const folder = join(copy, relative(from, entry.parentPath));

@@ -20,11 +20,11 @@ const verified = "signed package lists of the distribution";
 const unneeded = ["usr/share/doc", "usr/share/man", "usr/share/locale", "usr/share/info", "usr/share/lintian"];
 
 /**
- * Makes a tool from the distribution's packages without installing any: they are downloaded with apt's own checks,
- * unpacked into `<folder>/root`, and every program gets an entry in `<folder>/bin` that sets what it needs to run from
- * there. Each program is started once before the folder counts as complete.
+ * Installs a tool into the cache from distribution packages, without modifying the system. The packages are downloaded
+ * and verified by apt, and unpacked into `<folder>/root`. Each program gets a link or wrapper in `<folder>/bin`, and is
+ * test-run before the folder is marked complete.
  *
- * @throws EnvironmentError naming the packages where there is no apt, and what does not run where something does not
+ * @throws EnvironmentError if apt is missing or a program does not run
  */
 export async function makeFromPackages(
   context: PackageContext,
@@ -51,12 +51,15 @@ export async function makeFromPackages(
   );
 }
 
-/** The script that links programs such as `java` and `awk` among unpacked packages, relative to the project. */
+/**
+ * The project-relative path of the script that creates alternatives links, such as `java` and `awk`, in unpacked
+ * packages.
+ */
 export const alternativesScript = "toolchain/link-alternatives.sh";
 
 /**
- * Unpacks Debian packages into a folder of the cache, as the root of an image. `complete` adds their dependencies and the
- * links of their alternatives. The same call again returns the same folder without work.
+ * Unpacks Debian packages into a cache folder that serves as an image's root file system. `complete` adds their
+ * dependencies and alternatives links. Repeated calls return the cached folder.
  *
  * @returns the folder
  */
@@ -93,22 +96,25 @@ export async function unpackPackages(
   );
 }
 
-/** Name of the folder that {@link unpackPackages} makes for packages: the same on every machine with this distribution. */
+/**
+ * Returns the name of the folder that {@link unpackPackages} creates for these packages. It is the same on every
+ * machine with this distribution and architecture.
+ */
 export function unpackedName(names: readonly string[], complete = false): string {
   const script = complete ? [readFileSync(join(sourceRoot, alternativesScript), "utf8")] : [];
   return `sysroot-${shortHash([packageList, ...script, distribution(), process.arch, ...[...new Set(names)].sort()])}`;
 }
 
 /**
- * True from Debian 13 and Ubuntu 24.04 on: their packages hold everything below /usr, and only an installed system has
- * the links /lib, /lib64 and /bin that programs are started by.
+ * Returns true on merged-/usr distributions (from Debian 13 and Ubuntu 24.04). Their packages put all files below /usr,
+ * and do not contain the /lib, /lib64 and /bin symlinks that programs need to start.
  */
 async function isMergedSystem(): Promise<boolean> {
   const library = `libc6:${hostArchitecture()}`; // The C library of another architecture may also be installed.
   return /^\/usr\/lib\/.*\/libc\.so\.6$/m.test(await run("dpkg-query", ["--listfiles", library]));
 }
 
-/** Makes those links in a folder of unpacked packages. */
+/** Creates the merged-/usr layout in a folder of unpacked packages, with /bin, /sbin, /lib and /lib64 as symlinks. */
 export async function mergeFolders(root: string): Promise<void> {
   for (const name of ["bin", "sbin", "lib", "lib64"]) {
     const old = join(root, name);
@@ -121,12 +127,12 @@ export async function mergeFolders(root: string): Promise<void> {
   }
 }
 
-/** Kept beside the files of {@link unpackPackages}. */
+/** The file that lists the unpacked packages. {@link unpackPackages} writes it next to the root folder. */
 const packageList = "packages.json";
 
 const packageListSchema = z.array(z.object({ name: z.string(), version: z.string() }));
 
-/** Names and versions of the packages in a folder that {@link unpackPackages} returned. */
+/** Returns the names and versions of the packages in a folder that {@link unpackPackages} returned. */
 export async function unpackedPackages(root: string): Promise<z.output<typeof packageListSchema>> {
   return packageListSchema.parse(JSON.parse(await readFile(join(dirname(root), packageList), "utf8")));
 }
@@ -140,7 +146,10 @@ async function describeArchives(archives: readonly string[]): Promise<z.output<t
   return described.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Distribution and release, for example `debian 12`; packages of another release are other packages. */
+/**
+ * Returns the distribution and release, for example `debian 12`. Cache keys include it, because packages differ between
+ * releases.
+ */
 export function distribution(): string {
   const file = "/etc/os-release";
   const text = existsSync(file) ? readFileSync(file, "utf8") : "";
@@ -148,12 +157,12 @@ export function distribution(): string {
   return `${field("ID")} ${field("VERSION_ID")}`;
 }
 
-/** The first 12 hexadecimal digits of the SHA-256 over some words. */
+/** Returns the first 12 hexadecimal digits of the SHA-256 hash of some strings. */
 export function shortHash(words: readonly string[]): string {
   return createHash("sha256").update(words.join("\0")).digest("hex").slice(0, 12);
 }
 
-/** Gives each program of a tool an entry in `<folder>/bin` that starts it with what it needs. */
+/** Creates a symlink or wrapper script in `<folder>/bin` for each program of a tool. */
 async function linkPrograms(
   { signal }: PackageContext,
   name: string,
@@ -185,7 +194,10 @@ async function linkPrograms(
   return Object.fromEntries(spec.programs.map((program) => [program, join("bin", program)]));
 }
 
-/** The first path that is there. Links of a package may lead out of it, to what only an installation makes. */
+/**
+ * Returns the first path that resolves to a file inside `root`. A package's symlinks may point outside it, to files
+ * that only a real installation creates.
+ */
 async function firstInside(root: string, paths: readonly string[]): Promise<string | undefined> {
   const inside = `${await realpath(root)}/`;
   for (const path of paths) {
@@ -195,7 +207,7 @@ async function firstInside(root: string, paths: readonly string[]): Promise<stri
   return undefined;
 }
 
-/** Starts a program once: what cannot be loaded or executed fails here, not in the middle of a cluster's start. */
+/** Runs a program once, so that load and execution errors appear now instead of during cluster startup. */
 async function requireRuns(tool: string, path: string, spec: ToolSpec): Promise<void> {
   const [program, ...probing] = spec.probe?.command ?? [""];
   const isProbed = program === basename(path);
@@ -203,7 +215,7 @@ async function requireRuns(tool: string, path: string, spec: ToolSpec): Promise<
   const result = await exec(path, args, { timeoutMs: 10_000 });
   const output = `${result.stdout}\n${result.stderr}`;
   const loads = !/error while loading shared libraries|symbol lookup error|version .* not found/.test(output);
-  // Many programs answer an option they do not know with a code of their own; 126 and 127 are the loader's and shell's.
+  // Many programs exit with an error for an unknown option. Only 126 and 127 indicate a loader or shell failure.
   if (loads && result.code !== null && result.code !== 126 && result.code !== 127) {
     if (!isProbed || spec.probe?.pattern.test(output) === true) return;
   }
@@ -226,13 +238,15 @@ async function isFolder(path: string): Promise<boolean> {
   return (await stat(path).catch(() => undefined))?.isDirectory() === true;
 }
 
-/** The commands that install a tool, for Debian and Fedora. */
+/** Returns the commands that install a tool on Debian and Fedora. */
 export function installHint(names: PackageNames | undefined): string {
   if (names === undefined) return "see the tool's own documentation.";
   return `apt-get install ${names.debian} (Debian, Ubuntu) or dnf install ${names.fedora} (Fedora).`;
 }
 
-/** The remedy where images cannot be built: no other program can take the place of the packages in them. */
+/**
+ * The suggested fix if images cannot be built because apt is missing. The packages in the images have no substitute.
+ */
 export const withoutAptFix =
   "Run it on Debian or Ubuntu, which may be a privileged container, or on a cluster that pulls images pushed from " +
   "there: --context <name> --image kv=<reference> --image driver=<reference>";

@@ -8,7 +8,7 @@ import { get, NetworkError, unreachable } from "../network.ts";
 import { forPlatform, type ReleaseFile, type ToolContext, type ToolSpec } from "../tool-spec.ts";
 import { download } from "./download.ts";
 
-/** A release cannot be had from here; the next source is to be tried. */
+/** Thrown if a release cannot be downloaded, so that the next installation method is tried. */
 export class ReleaseUnavailable extends Error {
   constructor(reason: string, options?: ErrorOptions) {
     super(reason, options);
@@ -17,11 +17,11 @@ export class ReleaseUnavailable extends Error {
 }
 
 /**
- * Makes a tool from its official release: every file is checked against its pinned digest, or else against the one that
- * upstream publishes beside it. The manifest says which of the two it was.
+ * Installs a tool into the cache from its official release. Every file is verified against its pinned digest, or else
+ * against the digest that upstream publishes. The manifest records which was used.
  *
- * @throws ReleaseUnavailable when there is none for this platform or the network does not let it through
- * @throws EnvironmentError when a file is not what upstream announced
+ * @throws ReleaseUnavailable if there is no release for this platform or the download fails
+ * @throws EnvironmentError if a file does not match its digest
  */
 export async function makeFromRelease(
   context: ToolContext,
@@ -45,16 +45,16 @@ export async function makeFromRelease(
     return manifest;
   } catch (error) {
     if (!(error instanceof NetworkError)) throw error;
-    // The host has answered before, so this is news for the user, who may be able to change it.
+    // The host was reachable a moment ago, so report the failure. The user may be able to fix it.
     context.progress.note(`the release of ${name} is unavailable: ${error.message}`);
     throw new ReleaseUnavailable(error.message, { cause: error });
   }
 }
 
 /**
- * Finds the digest of a file in what upstream publishes.
+ * Finds the digest of a file in upstream's published checksums.
  *
- * @param text One bare digest, lines of `digest  name`, or GitHub's description of a release
+ * @param text A single digest, lines of `digest  name`, or a GitHub API release object
  */
 export function publishedDigest(text: string, file: string): string | undefined {
   if (text.trimStart().startsWith("{")) {
@@ -108,7 +108,10 @@ async function digestAt(address: string, url: string, context: ToolContext): Pro
   return digest;
 }
 
-/** GitHub answers 60 questions an hour from one address, and many more to those who send a token. */
+/**
+ * Returns the request headers for a URL. The GitHub API allows only 60 anonymous requests per hour, so GITHUB_TOKEN is
+ * sent to it if set.
+ */
 export function headersFor(address: string, { GITHUB_TOKEN }: NodeJS.ProcessEnv = process.env): Record<string, string> {
   const isGitHub = new URL(address).origin === "https://api.github.com";
   const authorization = isGitHub && GITHUB_TOKEN ? { authorization: `Bearer ${GITHUB_TOKEN}` } : {};

@@ -6,46 +6,46 @@ import { exec } from "../exec.ts";
 /** A program inside an unpacked package. */
 export interface Unpacked {
   readonly tool: string;
-  /** The folder the packages were unpacked into. */
+  /** The folder that the packages were unpacked into. */
   readonly root: string;
-  /** The program's path in it. */
+  /** The program's path, relative to `root`. */
   readonly path: string;
-  /** Folders with shared libraries in it. */
+  /** The folders below `root` that contain shared libraries. */
   readonly libraries: readonly string[];
 }
 
 /**
- * The script that starts a program with what it cannot find by itself, or `undefined` when a plain link does. The
- * library path is set only where the system lacks a library, because children inherit it.
+ * Returns a wrapper script that sets the environment a program needs, or `undefined` if a symlink is enough. The
+ * library path is set only if the system lacks a library, because child processes inherit it.
  */
 export async function wrapperFor(unpacked: Unpacked): Promise<string | undefined> {
   if (unpacked.tool === "chromium") return await chromiumScript(unpacked);
   const target = join(unpacked.root, unpacked.path);
   const environment = await libraryEnvironment(target, unpacked.libraries);
-  // Without it, etcd 3.4 ends at once on this architecture, `--version` included.
+  // Without this variable, etcd 3.4 exits immediately on arm64, even for `--version`.
   if (unpacked.tool === "etcd" && process.arch === "arm64") environment.ETCD_UNSUPPORTED_ARCH = "arm64";
   if (unpacked.tool === "iptables") environment.XTABLES_LIBDIR = xtablesFolder(unpacked.libraries);
   if (Object.keys(environment).length === 0) return undefined;
   return script(environment, `exec ${quote(target)} "$@"`);
 }
 
-/** Returns true if a program is a script of {@link wrapperFor} that sets the path of shared libraries. */
+/** Returns true if a program is a {@link wrapperFor} script that sets the shared library path. */
 export async function setsLibraryPath(program: string): Promise<boolean> {
   const isScript = (await stat(program)).size < 16_384;
   return isScript && /^export LD_LIBRARY_PATH=/m.test(await readFile(program, "utf8"));
 }
 
-/** Rules as kube-proxy and the port-mapping plugin write them. */
+/** A test script that adds the same kinds of iptables rules as kube-proxy and the portmap plugin. */
 const tryRules =
   '"$1" -w -t nat -A POSTROUTING -m comment --comment probe -m statistic --mode random --probability 0.5 ' +
   "-m mark ! --mark 0x4000/0x4000 -j MASQUERADE && " +
   '"$1" -w -t filter -A FORWARD -m conntrack --ctstate INVALID -j DROP';
 
 /**
- * Programs that the packages name only when they are installed: `iptables` is a link that the installation makes, to
- * the variant the kernel supports. Root tries each in a network namespace that ends with it.
+ * Creates scripts for programs that exist only after a real installation. `iptables` is normally a symlink to the
+ * variant that the kernel supports. For root, each variant is tested in a temporary network namespace.
  *
- * @returns their scripts by name
+ * @returns the scripts, by program name
  */
 export async function aliasesFor(options: {
   readonly tool: string;
@@ -101,8 +101,8 @@ function xtablesFolder(libraries: readonly string[]): string {
 }
 
 /**
- * The package's own start script looks for the browser below /usr, so it is passed over. Where the system has no
- * fontconfig, the unpacked one is used; it finds the unpacked fonts as those of the user's data folder.
+ * Returns the wrapper script for Chromium. It bypasses the package's launcher, which expects the browser below /usr. If
+ * the system has no fontconfig, the unpacked one is used, and finds the unpacked fonts through XDG_DATA_HOME.
  */
 async function chromiumScript({ root, libraries }: Unpacked): Promise<string> {
   const target = join(root, "usr/lib/chromium/chromium");
