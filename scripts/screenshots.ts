@@ -1,6 +1,7 @@
 /**
- * Creates the screenshots in docs/, from two runs of this version: `npx orrery run examples/kv.yaml`, twice, then
- * `node scripts/screenshots.ts`. That of the racecourse comes from its test: `ORRERY_SCREENSHOTS=docs npm run test:all -- quorum-variants`.
+ * Creates the screenshots in docs/ from two runs of this version. Run `npx orrery run examples/kv.yaml` twice, then
+ * `node scripts/screenshots.ts`. The racecourse screenshot is created by its test: `ORRERY_SCREENSHOTS=docs npm run
+ * test:all -- quorum-variants`.
  */
 import { basename, resolve } from "node:path";
 import { chromium, type Locator } from "playwright-core";
@@ -20,7 +21,7 @@ const browser = await chromium.launch({ executablePath: tools.path("chromium"), 
 try {
   const page = await browser.newPage({ viewport: { width: 1_100, height: 900 } });
   const body = page.locator("body");
-  /** From one element to the end of another. */
+  /** Takes a screenshot of the area from the top of one element to the bottom of another. */
   const shoot = async (name: string, from: Locator, to: Locator): Promise<void> => {
     const start = await from.boundingBox();
     const end = await to.boundingBox();

@@ -21,15 +21,16 @@ const outputSchema = z.object({
   ),
 });
 
-/** Warning that the compiler gives for every contract for this EVM. */
+/** A warning that the compiler emits for every contract that targets this EVM version. */
 const oldEvm = /Support for EVM versions older than london is deprecated/;
 
 /**
- * Compiles the contract of a Solidity file that is named as the file is. The code is for the berlin EVM: GoQuorum 22.7
- * has no PUSH0.
+ * Compiles the contract that has the same name as its Solidity file. The target is the Berlin EVM, because GoQuorum
+ * 22.7 does not support PUSH0.
  *
- * @returns The artifact as JSON text: compiler, ABI in ethers' human-readable form, and code to deploy and as deployed, in hex without 0x
- * @throws Error with all the compiler says, warnings included
+ * @returns The artifact as JSON text: the compiler version, the ABI in ethers' human-readable format, and the creation
+ * and runtime bytecode in hex without 0x
+ * @throws Error with all compiler messages, if there are any errors or warnings
  */
 export async function compileContract(file: string): Promise<string> {
   const source = basename(file);

@@ -14,7 +14,7 @@ interface Deployment {
     readonly network: Readonly<Record<string, unknown>>;
     readonly [field: string]: unknown;
   };
-  /** Fields of the network that differ when it is first deployed. */
+  /** Network fields to override in an initial deployment, before the experiment is deployed as written. */
   readonly first?: Readonly<Record<string, unknown>>;
 }
 
@@ -22,7 +22,7 @@ const small = { schema: "orrery/v1", seed: 7 };
 const arrival = { rate: "50/s" };
 const phases = { warmup: "2s", measure: "10s" };
 
-/** Small networks, written with fields that every version knows. Their names are those of no other stack. */
+/** Small networks that use only fields that every version supports. Their names must not collide with other stacks. */
 const deployments: readonly Deployment[] = [
   {
     experiment: {
@@ -40,7 +40,7 @@ const deployments: readonly Deployment[] = [
       network: { system: "quorum", nodes: 3, storage: "128Mi", cpu: "20m" },
       workload: { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases },
     },
-    first: { nodes: 2 }, // what grew since has a first block that lists fewer validators
+    first: { nodes: 2 }, // A network that was scaled up has a genesis block that lists fewer validators.
   },
   {
     experiment: {
@@ -52,29 +52,31 @@ const deployments: readonly Deployment[] = [
   },
 ];
 
-/** A version whose users' files are recorded. */
+/** The version being recorded. */
 export interface Release {
-  /** Its code, with its packages. */
+  /** The folder with the version's code and installed packages. */
   readonly checkout: string;
-  /** Its ORRERY_HOME. */
+  /** The version's ORRERY_HOME. */
   readonly home: string;
   readonly output: string;
 }
 
-/** Deploys networks with a version as its users would, and records what it leaves on their machines. */
+/** Deploys networks with a version as a user would, and records the files that it leaves on the machine. */
 export async function recordDeployments(release: Release): Promise<void> {
   await mkdir(release.home, { recursive: true });
-  await writeFile(join(release.home, "passphrase"), "recorded release\n"); // opens the recorded settings and nothing else
+  // This passphrase only decrypts the recorded stack settings.
+  await writeFile(join(release.home, "passphrase"), "recorded release\n");
   try {
     for (const deployment of deployments) await recordDeployment(release, deployment);
-    await orrery(release, "local", "down"); // its files are copied while nobody writes to them
+    // Stop the cluster so that nothing writes to the volumes while they are copied.
+    await orrery(release, "local", "down");
     for (const { experiment } of deployments) await recordVolumes(release, experiment.name);
   } finally {
     await orrery(release, "local", "reset");
   }
 }
 
-/** Tools that take minutes to build. A version builds its own unless it finds them on PATH. */
+/** Reuse the installed tools that take minutes to build. A version builds them again unless it finds them on PATH. */
 const { cache, tools } = OrreryHome.fromEnvironment();
 const builtTools = (await readdir(tools).catch(() => []))
   .filter((name) => /^(kubernetes|pulumi|kwokctl|coredns)-(build|conda-forge)-/.test(name))
@@ -93,7 +95,8 @@ const orrery = async (release: Release, ...args: string[]): Promise<string> =>
 async function recordDeployment(release: Release, { experiment, first }: Deployment): Promise<void> {
   const { name, network } = experiment;
   const folder = join(release.output, "stacks", name);
-  const file = `${name}.json`; // in the project, so that the stack's settings name no folder of this machine
+  // The file is inside the project so that the stack settings contain no machine-specific path.
+  const file = `${name}.json`;
   const write = async (content: unknown) =>
     await writeFile(join(release.checkout, file), `${JSON.stringify(content, null, 2)}\n`);
   if (first !== undefined) {
@@ -122,7 +125,7 @@ async function recordDeployment(release: Release, { experiment, first }: Deploym
   }
 }
 
-/** Copies a run without its pages, and makes a baseline of it. */
+/** Copies a run, without its HTML reports, and saves it as a baseline. */
 async function recordRun(release: Release, name: string): Promise<void> {
   const results = join(release.output, "results", name);
   await cp(join(release.checkout, "results", name), results, {
@@ -133,7 +136,7 @@ async function recordRun(release: Release, name: string): Promise<void> {
   await orrery(release, "baseline", "set", name, `${name}/${run}`, "--baselines", join(release.output, "baselines"));
 }
 
-/** A state as if checkout and home were where no machine has them. */
+/** Replaces the machine-specific checkout and home paths in a stack state with fixed placeholders. */
 const withoutPlaces = (state: string, { checkout, home }: Release): string =>
   state.replaceAll(checkout, "/orrery").replaceAll(home, "/home/orrery");
 
@@ -148,7 +151,7 @@ async function writeKeys({ home }: Release, name: string): Promise<void> {
   }
 }
 
-/** Writes documents that need no signature, and returns their tags by stream. */
+/** Creates unsigned documents and returns their tags by stream ID. */
 async function writeDocuments({ home }: Release, name: string): Promise<Record<string, string>> {
   const place = { namespace: `orrery-${name}`, pod: "ceramic-0-0", port: 7007 };
   const written: Record<string, string> = {};
@@ -173,7 +176,7 @@ function clusterOf(home: string): KubeConfig {
   return config;
 }
 
-/** Packs the volumes of an experiment, each in a folder `<namespace>_<claim>_<volume>`. */
+/** Archives the volumes of an experiment. Each volume is a folder named `<namespace>_<claim>_<volume>`. */
 async function recordVolumes({ home, output }: Release, name: string): Promise<void> {
   const volumes = join(home, "clusters/local/data/volumes");
   const own = (await readdir(volumes)).filter((folder) => folder.startsWith(`orrery-${name}_`));
@@ -181,6 +184,6 @@ async function recordVolumes({ home, output }: Release, name: string): Promise<v
   await run("tar", ["--create", "--gzip", "--sparse", "--file", archive, "--directory", volumes, ...own]);
 }
 
-/** Writes JSON, compressed. */
+/** Writes a value as gzipped JSON. */
 export const writeCompressed = async (file: string, value: unknown): Promise<void> =>
   await writeFile(file, gzipSync(JSON.stringify(value), { level: 9 }));

@@ -1,11 +1,11 @@
-/** A field of an experiment file with another value, or with one where it had none. */
+/** A change that sets one field of an experiment file to a value. */
 export interface Variation {
-  /** Keys from the top; a number is a place in a list. */
+  /** The path to the field from the root. Numbers are list indexes. */
   readonly path: readonly (string | number)[];
   readonly value: unknown;
 }
 
-/** The parts of a JSON Schema that are read here. */
+/** The subset of JSON Schema that this module reads. */
 export interface JsonSchema {
   readonly properties?: Readonly<Record<string, JsonSchema>>;
   readonly items?: JsonSchema;
@@ -24,7 +24,7 @@ export interface JsonSchema {
   readonly required?: readonly string[];
 }
 
-/** Values to try where a schema only says what a text measures. */
+/** Sample values for string fields whose schema specifies only a unit. */
 const amounts: Readonly<Record<string, readonly string[]>> = {
   duration: ["50ms", "500ms", "1s", "5s", "30s", "10m"],
   size: ["16B", "2Ki", "64Mi", "256Mi", "1Gi"],
@@ -34,8 +34,8 @@ const amounts: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Lists changes of one field each, for every field of a schema and several values of it. Nothing says that an
- * experiment is still valid with one of them.
+ * Lists single-field changes, with several values for every field of a schema. The resulting experiments are not
+ * necessarily valid.
  */
 export function variationsOf(schema: JsonSchema, path: Variation["path"] = []): Variation[] {
   const branches = [...(schema.oneOf ?? []), ...(schema.anyOf ?? [])];
@@ -63,7 +63,7 @@ function valuesOf(schema: JsonSchema): unknown[] {
   return values.filter((value) => !texts.has(JSON.stringify(value)) && texts.add(JSON.stringify(value)));
 }
 
-/** An object with the fields that it cannot do without. */
+/** Returns an object that has only the required fields. */
 function smallest({ properties = {}, required = [] }: JsonSchema): unknown {
   return Object.fromEntries(
     required.flatMap((key) => {
@@ -74,7 +74,7 @@ function smallest({ properties = {}, required = [] }: JsonSchema): unknown {
   );
 }
 
-/** An experiment as an object, with one field changed. */
+/** Returns a copy of an experiment with one field changed. */
 export function vary(experiment: unknown, { path: [key, ...rest], value }: Variation): unknown {
   if (key === undefined) return value;
   const inner = (of: unknown) => vary(of, { path: rest, value });

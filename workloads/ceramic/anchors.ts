@@ -4,7 +4,7 @@ import { type Random, seededRandom } from "../core/random.ts";
 import type { CeramicPeer } from "./peer.ts";
 import { mapLimited } from "./setup.ts";
 
-/** A document that was created, and the peer that made it and asks for its anchor. */
+/** A created document, and the peer that created it and requests its anchor. */
 export interface CreatedDocument {
   readonly id: string;
   readonly peer: CeramicPeer;
@@ -16,24 +16,27 @@ interface LookOptions {
   readonly stop: AbortSignal;
 }
 
-/** Confidence of 99 % as a standard score; 0.95 would be 1.96. */
+/** The z-score for a 99 % confidence level. */
 const standardScore = 2.576;
 const margin = 0.02;
 const requestLimitMs = 15_000;
 const concurrency = 8;
-/** A peer asks for its anchors about once a minute, so looking more often tells nothing. */
+/**
+ * The interval for polling a pending anchor. A peer checks its anchors only about once a minute, so faster polling is
+ * pointless.
+ */
 const lookAgainMs = 5_000;
 
 /**
- * Sample size: documents to look at to know a share among so many to 2 % with a confidence of 99 %
- * (Cochran's formula for the share that is hardest to know, a half, with its correction for finite populations).
+ * Returns the sample size needed to estimate a proportion within 2 % at 99 % confidence. It uses Cochran's formula for
+ * the worst case (p = 0.5), with the finite population correction.
  */
 export function sampleSize(population: number): number {
   const endless = (standardScore ** 2 * 0.25) / margin ** 2;
   return Math.min(population, Math.ceil(endless / (1 + (endless - 1) / population)));
 }
 
-/** So many of a list, each as likely as any other; by the seed. */
+/** Returns a uniformly random sample of `size` items. */
 export function sampleOf<T>(list: readonly T[], size: number, random: Random): T[] {
   const left = [...list];
   for (let place = 0; place < Math.min(size, left.length); place += 1) {
@@ -43,7 +46,7 @@ export function sampleOf<T>(list: readonly T[], size: number, random: Random): T
   return left.slice(0, size);
 }
 
-/** The metrics `bad_anchors` and `anchored_ratio`. */
+/** Measures the metrics `bad_anchors` and `anchored_ratio`. */
 export async function measureAnchors(
   created: readonly CreatedDocument[],
   peers: readonly CeramicPeer[],
@@ -59,11 +62,11 @@ export async function measureAnchors(
 }
 
 /**
- * Looks at a sample of the documents that were created: whether another peer has each, and, after a wait, what its own
- * peer says of its anchor; others know of that only once it is there. The wait is over early when no anchor is on its way
- * any more. `unread` are those that are not there at another peer, or without an answer from their own.
+ * Checks a sample of the created documents. Each is first read from another peer. After a wait, its anchor status is
+ * read from the peer that created it, because other peers learn of an anchor only once it is complete. The wait ends
+ * early when no anchor is pending.
  *
- * @returns counts of documents
+ * @returns document counts. `unread` counts the documents for which either read failed.
  */
 export async function lookAtAnchors(
   created: readonly CreatedDocument[],
@@ -91,7 +94,7 @@ export async function lookAtAnchors(
   };
 }
 
-/** Goes on with the first document whose anchor is on its way, one request each time, until there is none. */
+/** Polls each document in turn until its anchor is no longer pending, or until `waitMs` has passed. */
 async function untilSettled(documents: readonly CreatedDocument[], waitMs: number, stop: AbortSignal): Promise<void> {
   const until = performance.now() + waitMs;
   for (const { id, peer } of documents) {
@@ -104,7 +107,8 @@ async function untilSettled(documents: readonly CreatedDocument[], waitMs: numbe
       if (leftMs <= 0) {
         return;
       }
-      await sleep(Math.min(lookAgainMs, leftMs), undefined, { signal: stop }).catch(() => undefined); // the loop ends
+      // An abort ends the loop.
+      await sleep(Math.min(lookAgainMs, leftMs), undefined, { signal: stop }).catch(() => undefined);
     }
   }
 }
@@ -117,5 +121,5 @@ const finalKinds: Readonly<Record<string, Kind>> = {
   NOT_REQUESTED: "notRequested",
 };
 
-/** js-ceramic says `PENDING` of what is asked for, and `PROCESSING` or `READY` of what is on its way. */
+/** Maps a js-ceramic anchor status to a state. `PENDING`, `PROCESSING` and `READY` all count as pending. */
 const kindOf = (status = "NOT_REQUESTED"): Kind => finalKinds[status] ?? "pending";

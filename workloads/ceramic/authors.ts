@@ -4,33 +4,33 @@ import type { Random } from "../core/random.ts";
 import type { Signer } from "./did.ts";
 import type { CeramicPeer, StreamState } from "./peer.ts";
 
-/** A document of an author, as its peer is known to have it. */
+/** A document that belongs to an author, with its last known state on the author's peer. */
 export interface AuthoredDocument {
   readonly streamId: string;
   readonly genesis: CID;
   readonly shape: DocumentShape;
-  /** Undefined while it is not known, because a change has an unknown end; read again before it is changed. */
+  /** Undefined if an update had an unknown outcome. The state is then read again before the next update. */
   state: Pick<StreamState, "content" | "tip"> | undefined;
 }
 
-/** One who writes: a key, a peer, and documents by shape. */
+/** A simulated user, with a signing key, an assigned peer and a list of documents. */
 export interface Author {
   readonly index: number;
   readonly signer: Signer;
   readonly peer: CeramicPeer;
-  /** Stream id of the model of each shape. */
+  /** The stream ID of the model for each document shape. */
   readonly models: Readonly<Partial<Record<DocumentShape, string>>>;
   readonly documents: AuthoredDocument[];
 }
 
 /**
- * Authors, each doing one thing at a time: changes of one document that overlap would be a conflict, of which Ceramic
- * drops one.
+ * A pool of authors in which each performs one operation at a time. Concurrent updates of a document would conflict,
+ * and Ceramic would drop one of them.
  */
 export class AuthorPool {
   readonly authors: readonly Author[];
   readonly #busy = new Set<Author>();
-  /** Those who wait for an author, in the order in which they came. */
+  /** The callers that are waiting for a free author, in arrival order. */
   readonly #waiting = new Set<(author?: Author) => void>();
 
   constructor(authors: readonly Author[]) {
@@ -38,9 +38,9 @@ export class AuthorPool {
   }
 
   /**
-   * Does something as a free author, the first from a drawn one on; waits where none is.
+   * Runs `work` with a free author, searching from a random position. Waits if all authors are busy.
    *
-   * @returns undefined when none became free within the limit
+   * @returns undefined if no author became free within the time limit
    */
   async asOne<T>(random: Random, limitMs: number, work: (author: Author) => Promise<T>): Promise<T | undefined> {
     const first = random.below(this.authors.length);

@@ -9,13 +9,13 @@ import { documentGenesis, modelGenesis, streamId, streamTypes } from "./streams.
 
 const readBackLimitMs = 15_000;
 
-/** Operations of one worker on IPFS itself, without js-ceramic. */
+/** The operations that one worker sends directly to IPFS, bypassing js-ceramic. */
 export class BlockOperations {
   readonly operations: Connector["operations"];
   readonly #place: SetupPlace;
   readonly #peers: readonly IpfsPeer[];
   readonly #signer: Signer;
-  /** Blocks stored during the load, by name, with their peers. */
+  /** The blocks stored during the load, by CID, each with the peer that stored it. */
   readonly #stored = new Map<string, { readonly block: Block; readonly peer: IpfsPeer }>();
 
   private constructor(place: SetupPlace, peers: readonly IpfsPeer[]) {
@@ -30,8 +30,8 @@ export class BlockOperations {
   }
 
   /**
-   * Stores each author's block, and has every peer of ceramic-one want the events of the run's model, as far as the
-   * operations need it.
+   * Prepares what the workload's operations need: stores one block per author for `ipfs_get`, and registers every
+   * ceramic-one peer's interest in the run's model for `recon_event`.
    */
   static async prepare(place: SetupPlace): Promise<BlockOperations> {
     const peers = place.peers.map(({ endpoint }) => new IpfsPeer(endpoint));
@@ -55,7 +55,10 @@ export class BlockOperations {
     return self;
   }
 
-  /** The name of a block if the peer that stored it has it with its content; undefined for what is no block of these. */
+  /**
+   * Reads a block back from the peer that stored it. Returns its CID if the content matches, null if it does not, and
+   * undefined if the key is not one of this worker's blocks.
+   */
   async readBack(key: string): Promise<string | null | undefined> {
     const stored = this.#stored.get(key);
     if (stored === undefined) {
@@ -83,7 +86,7 @@ export class BlockOperations {
     return { ...outcomeOf(peer, reply), write: { key, value: key, lingering: false } };
   }
 
-  /** The block that the first worker's author of the same number stored; at another peer it has to come over. */
+  /** Reads a block that the first worker stored during setup. Any other peer has to fetch it over the network. */
   async #get({ random, headers, remainingMs }: OperationContext): Promise<Outcome> {
     const { worker, parameters } = this.#place;
     const author = random.below(parameters.authors);
@@ -104,7 +107,7 @@ export class BlockOperations {
     return blockOf(this.#place.spec.run, author);
   }
 
-  /** The same for all workers of a run, and no other run's. */
+  /** Returns the ID of the run's model, which is shared by all workers and unique to the run. */
   #model(): string {
     const { admin, spec } = this.#place;
     return streamId(

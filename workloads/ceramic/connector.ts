@@ -14,15 +14,15 @@ import { storedEvents } from "./recon.ts";
 import { prepareAuthors, readSecret, type SetupPlace } from "./setup.ts";
 import { WriteOrder } from "./write-order.ts";
 
-/** Operations that go to IPFS; the others go to js-ceramic. */
+/** The operations that are sent to IPFS. All others are sent to js-ceramic. */
 const blockOperations = ["ipfs_put", "ipfs_get", "recon_event"];
 
 /**
- * Connects one worker to a Ceramic network: makes its authors, their models and first documents, and has every peer
- * index the models. An author keeps to one peer, and what fails there is not tried elsewhere: a peer's failures are its
- * own in the results.
+ * Connects one worker to a Ceramic network. It creates the worker's authors, their models and initial documents, and
+ * makes every peer index the models. Each author always uses the same peer, and failed requests are not retried on
+ * another, so failures are attributed to the right peer.
  *
- * @throws Error saying what could not be made, where and why
+ * @throws Error that states what could not be created, on which peer and why
  */
 export async function connect(spec: RunSpec, { worker, credentials }: ConnectOptions): Promise<Connector> {
   const untilMs = performance.now() + setUpLimitMs;
@@ -70,8 +70,9 @@ export async function connect(spec: RunSpec, { worker, credentials }: ConnectOpt
 }
 
 /**
- * One worker counts what members hold: new documents by js-ceramic's index, or events by a counter of ceramic-one. Where
- * authors have models of their own, each worker counts the documents of its authors.
+ * Sets up the `member_rate` measurement, which counts new documents in js-ceramic's index or events in a ceramic-one
+ * counter. The first worker does the counting. If each author has its own models, every worker counts its own authors'
+ * documents.
  */
 function memberRateOf(
   { spec, worker, parameters }: SetupPlace & { readonly spec: RunSpec },
@@ -79,16 +80,17 @@ function memberRateOf(
 ): Pick<Connector, "measureDuring"> {
   const { create, recon_event } = spec.operations;
   const created = create === undefined ? undefined : documents;
-  if ((created ?? recon_event) === undefined) return {}; // updates add nothing that is counted
-  if (worker > 0 && (created === undefined || parameters.model === "shared")) return {}; // the first worker does
+  if ((created ?? recon_event) === undefined) return {}; // Updates add nothing that can be counted.
+  // The first worker does the counting.
+  if (worker > 0 && (created === undefined || parameters.model === "shared")) return {};
   const count = created === undefined ? storedEvents : ({ ordinal }: Endpoint) => created.held(ordinal);
   return { measureDuring: (phase) => measureMemberRate(count, spec.endpoints, phase) };
 }
 
-/** Enough for a peer that works; those that hang are as good as gone. */
+/** The timeout for a role query. It is enough for a healthy peer, and a hung peer is treated as down. */
 const roleLimitMs = 250;
 
-/** A peer that answers within 250 ms; none is more than another. */
+/** Returns the role of a peer, or undefined if it does not respond within 250 ms. All peers have the same role. */
 export async function role({ pod, ordinal, url }: Endpoint): Promise<Member | undefined> {
   const alive = await isAlive(url, new AbortController().signal, roleLimitMs);
   return alive ? { pod, ordinal, role: "peer" } : undefined;

@@ -2,16 +2,18 @@ import { hkdfSync, type KeyObject, sign } from "node:crypto";
 import { base58btc } from "multiformats/bases/base58";
 import { privateKeyOf, publicKeyOf } from "../../schema/derived-keys.ts";
 
-/** A signature over a payload in the general form of RFC 7515, as Ceramic has it; parts are base64url. */
+/**
+ * A JSON Web Signature in the general serialization of RFC 7515, as Ceramic uses it. All parts are base64url-encoded.
+ */
 export interface Jws {
   readonly payload: string;
   readonly signatures: readonly [{ readonly protected: string; readonly signature: string }];
 }
 
-/** Multicodec of an Ed25519 public key, as did:key has it. */
+/** The multicodec prefix of an Ed25519 public key in a did:key. */
 const ed25519Codec = Uint8Array.of(0xed, 0x01);
 
-/** Someone who signs with an Ed25519 key: a `did:key`. */
+/** A `did:key` identity that signs with an Ed25519 key. */
 export class Signer {
   readonly did: string;
   readonly #key: KeyObject;
@@ -25,21 +27,21 @@ export class Signer {
     this.#header = base64url(JSON.stringify({ alg: "EdDSA", kid: `${this.did}#${fingerprint}` }));
   }
 
-  /** Signs a payload; the same payload always gets the same signature. */
+  /** Signs a payload. The signature is deterministic. */
   jws(payload: string | Uint8Array): Jws {
     const text = base64url(payload);
     const signature = sign(null, Buffer.from(`${this.#header}.${text}`), this.#key);
     return { payload: text, signatures: [{ protected: this.#header, signature: base64url(signature) }] };
   }
 
-  /** The same in compact form, for headers. */
+  /** Signs a JSON payload and returns the JWS in compact serialization. */
   compactJws(payload: object): string {
     const { payload: text, signatures } = this.jws(JSON.stringify(payload));
     return `${signatures[0].protected}.${text}.${signatures[0].signature}`;
   }
 }
 
-/** A key that depends on a secret and a name (HKDF, RFC 5869, with SHA-256); 32 bytes. */
+/** Derives a 32-byte key from a secret and a name, using HKDF with SHA-256 (RFC 5869). */
 export function derivedSeed(secret: Uint8Array, name: string): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", secret, new Uint8Array(0), name, 32));
 }

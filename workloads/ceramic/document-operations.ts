@@ -9,21 +9,24 @@ import { newDocument, type SetupPlace } from "./setup.ts";
 import { commitId, documentChange, modelGenesis, streamId, streamTypes } from "./streams.ts";
 import type { WriteOrder } from "./write-order.ts";
 
-/** With less time than this left nothing is tried again. */
+/** The minimum remaining time for a retry. */
 const leastAttemptMs = 20;
 const readBackLimitMs = 5_000;
 const countLimitMs = 5_000;
-/** An author does not come to own more documents than this; what it creates beyond is left alone. */
+/**
+ * The maximum number of documents that an author keeps for later operations. Further documents are created but not
+ * reused.
+ */
 const mostDocuments = 1_000;
 
-/** Operations of one worker's authors on documents. */
+/** The document operations of one worker's authors. */
 export class DocumentOperations {
   readonly operations: Connector["operations"];
   readonly #place: SetupPlace;
   readonly #order: WriteOrder;
-  /** The peer that took a document's last write, and the last change that was acknowledged. */
+  /** For each document, the peer that received its last write and the last acknowledged update. */
   readonly #homes = new Map<string, { readonly peer: CeramicPeer; readonly last?: Change }>();
-  /** Documents that are created are used again. */
+  /** Whether created documents are kept for later operations. */
   readonly #keep: boolean;
   readonly #models: ReadonlySet<string>;
   readonly #created: CreatedDocument[] = [];
@@ -52,9 +55,9 @@ export class DocumentOperations {
   }
 
   /**
-   * Documents in a peer's index, of the models this worker answers for: the first worker for those that all share.
+   * Counts the documents of this worker's models in a peer's index. The first worker is responsible for shared models.
    *
-   * @throws Error when the peer does not tell
+   * @throws Error if the peer does not return a count
    */
   async held(ordinal: number): Promise<number> {
     const peer = this.#place.peers.find(({ endpoint }) => endpoint.ordinal === ordinal);
@@ -74,7 +77,7 @@ export class DocumentOperations {
     return this.#created;
   }
 
-  /** Content at the peer that acknowledged the last write of it. */
+  /** Reads a document's content from the peer that received its last write. */
   async readBack(key: string): Promise<string | typeof overruled> {
     const { peer, last } = this.#homes.get(key) ?? {};
     const reply = await peer?.read(key, { limitMs: readBackLimitMs });
@@ -103,7 +106,9 @@ export class DocumentOperations {
     return { ...outcomeOf(author.peer, reply), write, ...(reply.ok ? { event } : {}) };
   }
 
-  /** Updates a document, twice if a peer refuses: it may have a newer commit, such as an anchor, than is known here. */
+  /**
+   * Updates a document. A rejected update is retried once, because the peer may have a newer commit, such as an anchor.
+   */
   async #update(author: Author, context: OperationContext): Promise<Outcome> {
     const document = draw(author.documents, context.random);
     for (let attempts = 1; ; attempts += 1) {
@@ -151,7 +156,9 @@ export class DocumentOperations {
       : outcomeOf(author.peer, failure("stale"));
   }
 
-  /** Asks for one of the author's documents by its name and another field; the index has to have it as it is now. */
+  /**
+   * Queries one of the author's documents by its name and one other field. The index must return the current content.
+   */
   async #query(author: Author, context: OperationContext): Promise<Outcome> {
     const { random } = context;
     const document = draw(
@@ -196,18 +203,18 @@ export class DocumentOperations {
   }
 }
 
-/** A commit and the one it follows. */
+/** A commit and its predecessor. */
 interface Change {
   readonly commit: string;
   readonly after: string;
 }
 
-/** Kind of an anchor's commit in a log. */
+/** The type code of an anchor commit in a stream's log. */
 const anchorCommit = 2;
 
 /**
- * True when an anchor took a change's place: an anchor of the state before makes a conflict, in which js-ceramic
- * keeps the branch that is anchored.
+ * Returns true if an anchor commit displaced an update. An anchor of the previous state conflicts with the update, and
+ * js-ceramic keeps the anchored branch.
  */
 function isOverruled({ commit, after }: Change, log: StreamState["log"]): boolean {
   const place = log.findIndex(({ cid }) => cid === after) + 1;
@@ -216,12 +223,15 @@ function isOverruled({ commit, after }: Change, log: StreamState["log"]): boolea
 
 const callOf = ({ headers, remainingMs }: OperationContext): Call => ({ headers, limitMs: remainingMs() });
 
-/** Parameters that leave an author without documents are refused, so there is always one to draw. */
+/**
+ * Picks a random item. The list is never empty, because parameters that would leave an author without documents are
+ * rejected.
+ */
 const draw = <T>(list: readonly T[], random: Random): T => list[random.below(list.length)] as T;
 
 const failure = (code: string): Reply<never> => ({ ok: false, code, why: code });
 
-/** The same text for the same fields, in whatever order they come. */
+/** Serializes content in a canonical form that does not depend on field order. */
 function textOf(content: Content): string {
   return JSON.stringify(Object.entries(content).sort(([a], [b]) => (a < b ? -1 : 1)));
 }

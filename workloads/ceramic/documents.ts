@@ -1,7 +1,7 @@
 import type { DocumentShape } from "../../schema/systems/ceramic-workload.ts";
 import type { Random } from "../core/random.ts";
 
-/** Content of a document, by field. */
+/** The content of a document, by field name. */
 export type Content = Readonly<Record<string, unknown>>;
 
 const text = (length: number) => ({ type: "string", maxLength: length });
@@ -9,13 +9,13 @@ const whole = (maximum: number) => ({ type: "integer", minimum: 0, maximum });
 
 const small = { creator: text(80), radius: whole(99), red: whole(254), green: whole(254), blue: whole(254) };
 const large = { creator: text(80), name: text(100), description: text(250), tpe: whole(1_000_000) };
-/** Properties of each shape, as JSON Schema has them; those of Keramik's models. */
+/** The JSON Schema properties of each document shape. They match Keramik's models. */
 const properties = { small, large, kilobyte: { ...large, name: text(600), description: text(600) } };
 
 /**
- * The definition of a model (stream-model 5.4, version 1.0).
+ * Returns the definition of a model (stream-model 5.4, version 1.0).
  *
- * @param name Models of the same name, shape and signer are one model.
+ * @param name The model's name. Definitions with the same name, shape and signer yield the same model.
  */
 export function modelDefinition(name: string, shape: DocumentShape): object {
   return {
@@ -33,15 +33,15 @@ export function modelDefinition(name: string, shape: DocumentShape): object {
   };
 }
 
-/** Fields a query may ask for, so that peers index them. */
+/** Returns the fields that peers must index so that queries can filter on them. */
 export function indexedFields(shape: DocumentShape): object[] {
   return shape === "small" ? [] : [{ fields: [{ path: ["tpe"] }] }];
 }
 
 /**
- * A new document.
+ * Generates the content of a new document.
  *
- * @param index Which of its author's it is: queries tell them apart by it.
+ * @param index The document's index among its author's documents. Queries use it to distinguish them.
  */
 export function newContent(shape: DocumentShape, creator: string, index: number, random: Random): Content {
   switch (shape) {
@@ -54,7 +54,7 @@ export function newContent(shape: DocumentShape, creator: string, index: number,
   }
 }
 
-/** A change of some fields, to other values than they have. */
+/** Returns a random update, with field values that differ from the current ones. */
 export function change(shape: DocumentShape, content: Content, random: Random): Content {
   if (shape === "small") {
     return { red: (Number(content.red) + 1 + random.below(253)) % 255 };
@@ -63,7 +63,7 @@ export function change(shape: DocumentShape, content: Content, random: Random): 
   return { tpe: tpe > 0 && random.next() < 0.5 ? tpe - 1 : tpe + 1 };
 }
 
-/** The change as a JSON patch. */
+/** Converts changed fields to a JSON patch. */
 export function patchOf(fields: Content): object[] {
   return Object.entries(fields).map(([name, value]) => ({ op: "replace", path: `/${name}`, value }));
 }

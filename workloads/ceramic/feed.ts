@@ -9,43 +9,49 @@ import { commitId, documentOf, streamTypes } from "./streams.ts";
 import type { WriteOrder } from "./write-order.ts";
 
 /**
- * The feed says nothing while nothing happens, not even that it is there: whether the peer lives is asked beside it.
- * One that did not answer so many times in a row is as good as gone.
+ * The feed has no heartbeat, so a separate health check detects whether the peer is alive. A peer that misses
+ * `maxFailedProbes` checks in a row is treated as down.
  */
 const probeEveryMs = 1_000;
 const probeLimitMs = 2_000;
 const mostUnanswered = 3;
 const openAfter = 2;
 /**
- * js-ceramic 6.11 looks for news and then waits to be told of more: what comes between the two it tells with the next
- * news, which after the last write of a run never come. A second stream, opened when the feed has been quiet for this
- * long with writes untold, is told at once, with the time they had.
+ * Works around a race in js-ceramic 6.11, which reads new events and then waits for a notification. An event that
+ * arrives between these steps is delivered only with the next event, which never comes after the last write of a run.
+ * If the feed is quiet for this long while writes are unreported, a second stream is opened. It receives those events
+ * immediately, with their original timestamps.
  */
 const quietMs = 2_000;
 const catchUpMs = 1_500;
-/** The first stream begins this long before the driver was started, so that clocks may differ by as much. */
+/** The first stream starts this long before the driver did, to tolerate clock skew. */
 const lookBackMs = 60_000;
-/** A peer's `Date` header has whole seconds. */
+/** The resolution of a peer's `Date` header. */
 const dateStepMs = 1_000;
 
-/** A document in the feed: `commitId` is its newest state, `resumeToken` the place in the feed. */
+/**
+ * A document event in the feed. `commitId` identifies the document's latest state, and `resumeToken` is the position in
+ * the feed.
+ */
 const documentSchema = z.object({ commitId: z.string(), resumeToken: z.string().regex(/^\d{19,}$/) });
 
 const logSchema = z.object({ state: z.object({ log: z.array(z.object({ cid: z.string() })) }) });
 const logLimitMs = 10_000;
 
-/** First token for a feed that was never read: resume tokens are ms since 1970 by the peer's clock, and a count. */
+/**
+ * Returns the initial resume token. A token consists of Unix milliseconds on the peer's clock, followed by a counter.
+ */
 export const firstToken = (nowMs: number): string => `${Math.floor(nowMs - lookBackMs)}000000`;
 
-/** By the peer's clock, µs since 1970: when the document's state came into the feed. */
+/** Returns the time at which an event entered the feed, in Unix microseconds on the peer's clock. */
 const tokenUs = (token: string): number => Number(token.slice(0, -6)) * 1000;
 
 /**
- * Follows one stream of a peer's `GET /api/v0/feed/aggregation/documents` (server-sent events). Nothing is ever missed:
- * the peer keeps what it told, and a new stream goes on after the place of the last.
+ * Follows one stream of a peer's `GET /api/v0/feed/aggregation/documents` (server-sent events). No events are missed,
+ * because the peer stores them and a new stream resumes from the last position.
  *
- * @param first Where to begin when there was no stream before.
- * @throws Error when the stream cannot be had, breaks off, or is not as agreed.
+ * @param first The resume token to use if there was no earlier stream.
+ * @throws Error if the stream cannot be opened, is interrupted, or is malformed.
  */
 export async function followDocuments(
   feed: MemberFeed,
@@ -81,7 +87,8 @@ export async function followDocuments(
       const overtaken = reader.read(chunk);
       heardMs = performance.now();
       for (const state of overtaken) {
-        void showLog(feed, order, state, either).catch((error: unknown) => ended.abort(error)); // the rest goes on
+        // Reading the stream continues while the log is fetched.
+        void showLog(feed, order, state, either).catch((error: unknown) => ended.abort(error));
       }
     }
     throw new Error("the feed was interrupted");
@@ -94,13 +101,13 @@ export async function followDocuments(
   }
 }
 
-/** The end of the second in which the peer answered, by its clock; what happened before it may have been replayed. */
+/** Returns the end of the second in which the peer responded, on the peer's clock. Earlier events may be replays. */
 function openedUs(date: string | string[] | undefined): number {
   const ms = Date.parse(String(date));
   return Number.isNaN(ms) ? Number.POSITIVE_INFINITY : (ms + dateStepMs) * 1000;
 }
 
-/** Takes what a further stream tells within a moment. */
+/** Opens a second stream briefly and processes the events that it delivers. */
 async function lookForMore(feed: MemberFeed, order: WriteOrder, first: string, signal: AbortSignal): Promise<void> {
   const path = `/api/v0/feed/aggregation/documents?after=${feed.cursor ?? first}`;
   try {
@@ -112,17 +119,22 @@ async function lookForMore(feed: MemberFeed, order: WriteOrder, first: string, s
       for (const state of reader.read(chunk)) await showLog(feed, order, state, signal);
     }
   } catch {
-    // its time is over, or the peer is gone, which the first stream tells
+    // Either the time limit expired or the peer is down, which the main stream detects.
   }
 }
 
-/** A state that the feed told of a document of ours, made by somebody else's commit, such as an anchor. */
+/**
+ * A feed event for one of this worker's documents whose latest commit was not made by the worker, such as an anchor.
+ */
 interface Overtaken {
   readonly commit: string;
   readonly memberUs: number;
 }
 
-/** Our writes below such a commit show at the peer as well: its log of the document says which. */
+/**
+ * Reports this worker's writes that precede a foreign commit, because they are visible on the peer too. The peer's log
+ * of the document lists them.
+ */
 async function showLog(
   feed: MemberFeed,
   order: WriteOrder,
@@ -135,7 +147,7 @@ async function showLog(
   });
   const { state } = logSchema.parse(await answer.json());
   const events = state.log.map(({ cid }) => commitId(streamTypes.document, genesis, CID.parse(cid)));
-  const below = events.slice(0, events.indexOf(commit) + 1); // what came since has a time of its own
+  const below = events.slice(0, events.indexOf(commit) + 1); // Later commits are reported with their own timestamps.
   feed.delivered((delivery) => {
     for (const event of below.flatMap((one) => order.shownBy(feed.endpoint.ordinal, one))) {
       delivery.seen(event, memberUs, true);
@@ -143,7 +155,7 @@ async function showLog(
   });
 }
 
-/** Calls by which the watch on a peer's life steers the stream beside it. */
+/** The callbacks through which the health check controls the stream. */
 interface Life {
   open(): void;
   catchUp(): Promise<void>;
@@ -151,8 +163,9 @@ interface Life {
 }
 
 /**
- * Ends the stream when the peer no longer answers. The peer sends nothing before it has something to tell, no headers
- * either: a request for the feed that is under way while the peer answers others, twice, counts as open.
+ * Polls the peer's health, and ends the stream when the peer stops responding. The peer sends nothing, not even
+ * headers, until it has an event. A pending feed request therefore counts as open once the peer has passed two health
+ * checks.
  */
 async function watchLife(url: string, { open, catchUp, end }: Life, signal: AbortSignal): Promise<void> {
   let answered = 0;
@@ -174,11 +187,11 @@ async function watchLife(url: string, { open, catchUp, end }: Life, signal: Abor
       end(new Error(`the peer did not answer ${mostUnanswered} times in a row`));
       return;
     }
-    await sleep(probeEveryMs, undefined, { signal }).catch(() => undefined); // told to stop: the loop ends
+    await sleep(probeEveryMs, undefined, { signal }).catch(() => undefined); // An abort ends the loop.
   }
 }
 
-/** True when a peer answers at all, whatever its IPFS does. */
+/** Returns true if a peer responds to a health check, regardless of the state of its IPFS node. */
 export async function isAlive(url: string, signal: AbortSignal, limitMs = probeLimitMs): Promise<boolean> {
   try {
     const answer = await fetch(new URL("/api/v0/node/healthcheck?checkIpfs=false", url), {
@@ -187,11 +200,11 @@ export async function isAlive(url: string, signal: AbortSignal, limitMs = probeL
     await answer.arrayBuffer();
     return answer.ok;
   } catch {
-    return false; // whatever it is, it does not answer now
+    return false; // Any error means that the peer is not responding.
   }
 }
 
-/** Turns the events of one stream into writes. */
+/** Parses the events of one stream and reports the writes that they make visible. */
 class DocumentReader {
   readonly #decoder = new TextDecoder();
   readonly #feed: MemberFeed;
@@ -205,7 +218,7 @@ class DocumentReader {
     this.#openedUs = openedUs;
   }
 
-  /** @returns states below which there may be writes that were not told */
+  /** Processes a chunk of the stream. Returns the foreign commits that may hide unreported writes. */
   read(chunk: Uint8Array): readonly Overtaken[] {
     const overtaken: Overtaken[] = [];
     const { ordinal } = this.#feed.endpoint;

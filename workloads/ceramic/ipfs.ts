@@ -9,7 +9,7 @@ import { cborCid } from "./streams.ts";
 const keySchema = z.object({ Key: z.string() });
 const boundary = "orrery-block";
 
-/** A block that says whose it is. */
+/** An IPFS block whose content identifies the user that created it. */
 export interface Block {
   readonly cid: CID;
   readonly bytes: Uint8Array;
@@ -22,12 +22,12 @@ export function blockOf(nonce: string, user: number): Block {
   return { cid: cborCid(bytes), bytes, fields };
 }
 
-/** kubo's RPC at one peer; the same calls of ceramic-one. */
+/** A client for one peer's kubo RPC API. ceramic-one supports the same calls. */
 export class IpfsPeer {
   readonly endpoint: Endpoint;
   readonly #client: MemberClient;
 
-  /** @throws Error when the network does not say where the RPC is */
+  /** @throws Error if the endpoint has no IPFS RPC address */
   constructor(endpoint: Endpoint) {
     const url = endpoint.attributes?.ipfs;
     if (url === undefined) {
@@ -39,7 +39,7 @@ export class IpfsPeer {
     this.#client = new MemberClient(endpoint, { url });
   }
 
-  /** Stores a block; the name it gets has to be the one it should have. */
+  /** Stores a block and verifies that the peer returns the expected CID. */
   async put(block: Block, call: Call): Promise<Reply<string>> {
     const head = `--${boundary}\r\ncontent-disposition: form-data; name="file"; filename="block"\r\ncontent-type: application/octet-stream\r\n\r\n`;
     const body = Buffer.concat([Buffer.from(head), block.bytes, Buffer.from(`\r\n--${boundary}--\r\n`)]);
@@ -55,14 +55,14 @@ export class IpfsPeer {
       : { ok: false, code: "other_block", why: `its CID is ${Key}, expected ${block.cid}` };
   }
 
-  /** Gets a block, from wherever it is, and compares it. */
+  /** Fetches a block, from the network if necessary, and verifies its content. */
   async get(block: Block, call: Call): Promise<Reply<unknown>> {
     const path = `/api/v0/dag/get?arg=${block.cid}&output-codec=dag-json`;
     const schema = z.object({ nonce: z.literal(block.fields.nonce), user: z.literal(block.fields.user) });
     return replyOf(await this.#post(path, new Uint8Array(0), undefined, call), schema);
   }
 
-  /** ceramic-one: tells it that events of a model are wanted. */
+  /** Registers the peer's interest in a model's events (ceramic-one only). */
   async interest(model: string, call: Call): Promise<Reply<unknown>> {
     return replyOf(
       await this.#post(`/ceramic/interests/model/${model}`, new Uint8Array(0), undefined, call),
@@ -70,7 +70,7 @@ export class IpfsPeer {
     );
   }
 
-  /** ceramic-one: hands it an event, a CAR file in base64 as multibase has it. */
+  /** Submits an event as a CAR file, encoded in multibase base64 (ceramic-one only). */
   async event(car: Uint8Array, call: Call): Promise<Reply<unknown>> {
     const body = JSON.stringify({ data: `m${Buffer.from(car).toString("base64").replace(/=+$/, "")}` });
     return replyOf(await this.#post("/ceramic/events", Buffer.from(body), "application/json", call), z.unknown());

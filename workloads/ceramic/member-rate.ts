@@ -3,9 +3,10 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import type { MeasurePhase } from "../core/connector.ts";
 
 /**
- * New documents or events per second that each member came to hold in the measure phase: the metric `member_rate`.
+ * Measures the `member_rate` metric: the new documents or events per second that each member stored during the measure
+ * phase.
  *
- * @param count asks a member how many it holds; it may throw when that cannot be told now
+ * @param count Returns the number that a member has stored. It may throw if the number is unavailable.
  */
 export async function measureMemberRate(
   count: (endpoint: Endpoint) => Promise<number>,
@@ -15,7 +16,7 @@ export async function measureMemberRate(
   const ask = () =>
     Promise.all(
       endpoints.map(async (endpoint) => {
-        const events = await count(endpoint).catch(() => undefined); // whatever it is, the member does not tell now
+        const events = await count(endpoint).catch(() => undefined); // A missing count is reported as a problem below.
         return { events, atMs: performance.now() };
       }),
     );

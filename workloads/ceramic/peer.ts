@@ -11,23 +11,23 @@ import { type Commit, streamTypes } from "./streams.ts";
 /** Result of a request. */
 export type Reply<T> =
   | { readonly ok: true; readonly value: T }
-  /** `code` is a short stable word; `status` is there when the peer answered. */
+  /** `code` is a short, stable error code. `status` is the HTTP status, if the peer responded. */
   | { readonly ok: false; readonly code: string; readonly status?: number; readonly why: string };
 
 const content: z.ZodType<Content> = z.record(z.string(), z.unknown());
 const stateSchema = z
   .object({
     content,
-    /** An update that is yet to be anchored. */
+    /** An update that has not been anchored yet. */
     next: z.object({ content: content.optional() }).optional(),
     log: z.array(z.object({ cid: z.string(), type: z.int().optional() })).min(1),
-    /** `NOT_REQUESTED`, `PENDING`, `ANCHORED`, `FAILED`, ... */
+    /** The anchor status, such as `NOT_REQUESTED`, `PENDING`, `ANCHORED` or `FAILED`. */
     anchorStatus: z.string().optional(),
   })
   .transform(({ content, next, log, anchorStatus }) => {
     return { content: next?.content ?? content, tip: CID.parse(log.at(-1)?.cid ?? ""), log, anchorStatus };
   });
-/** State of a stream as far as it matters here. */
+/** The parts of a stream's state that the connector uses. */
 export type StreamState = z.output<typeof stateSchema>;
 
 const streamSchema = z.object({ streamId: z.string(), state: stateSchema }).transform(({ state }) => state);
@@ -37,20 +37,20 @@ const contentsSchema = z
 const countSchema = z.object({ count: z.int().min(0) }).transform(({ count }) => count);
 const codeSchema = z.object({ code: z.string() });
 
-/** Request headers and how long it may take. */
+/** The headers and the timeout of a request. */
 export interface Call {
   readonly headers?: Readonly<Record<string, string>>;
   readonly limitMs: number;
 }
 
-/** Answered from what the peer has, without asking the network. */
+/** js-ceramic's sync option for responding from local state without querying the network. */
 export const neverSync = 2;
 
-/** js-ceramic's HTTP API at one peer; only what drivers need of it. */
+/** A client for the parts of one peer's js-ceramic HTTP API that drivers need. */
 export class CeramicPeer {
   readonly endpoint: Endpoint;
   readonly #client: MemberClient;
-  /** Asks for anchors; where there is no anchor service, asking only costs. */
+  /** Whether to request anchors. Without an anchor service, the requests would only add overhead. */
   readonly #anchor: boolean;
 
   constructor(endpoint: Endpoint) {
@@ -59,7 +59,7 @@ export class CeramicPeer {
     this.#anchor = (endpoint.attributes?.network ?? "inmemory") !== "inmemory";
   }
 
-  /** Makes a stream, or gets it where it is there. */
+  /** Creates a stream, or loads it if it already exists. */
   async create(type: number, genesis: Commit, call: Call): Promise<Reply<StreamState>> {
     const anchor = this.#anchor && type === streamTypes.document;
     const opts = { anchor, publish: true, sync: neverSync, syncTimeoutSeconds: 0 };
@@ -75,19 +75,19 @@ export class CeramicPeer {
     return await this.#ask("GET", `/streams/${streamId}?sync=0`, undefined, call, streamSchema);
   }
 
-  /** Contents of documents of a model in which each field has its value, twenty at most. */
+  /** Returns the contents of up to 20 documents of a model whose fields equal the values in `where`. */
   async query(model: string, where: Content, call: Call): Promise<Reply<Content[]>> {
     const filter = Object.fromEntries(Object.entries(where).map(([field, value]) => [field, { equalTo: value }]));
     const body = { model, queryFilters: { where: filter }, first: 20 };
     return await this.#ask("POST", "/collection", body, call, contentsSchema);
   }
 
-  /** Documents of a model in the peer's index. */
+  /** Returns the number of documents of a model in the peer's index. */
   async count(model: string, call: Call): Promise<Reply<number>> {
     return await this.#ask("POST", "/collection/count", { model }, call, countSchema);
   }
 
-  /** Has the peer index models, and so follow their documents; `admin` is one of its admins. */
+  /** Makes the peer index the given models, and thus sync their documents. `admin` must be one of the peer's admins. */
   async index(models: readonly { streamID: string; indices: object[] }[], admin: Signer, call: Call) {
     const code = await this.#ask("GET", "/admin/getCode", undefined, call, codeSchema);
     if (!code.ok) {
@@ -114,7 +114,7 @@ export class CeramicPeer {
   }
 }
 
-/** A peer's answer, as `schema` has it; one that is not is a failure with the code `malformed`. */
+/** Parses a peer's response with `schema`. A response that does not match is a failure with the code `malformed`. */
 export function replyOf<T>(attempt: Attempt, schema: z.ZodType<T>): Reply<T> {
   if (attempt.kind === "failure") {
     return { ok: false, code: attempt.code, why: attempt.code };
@@ -129,7 +129,7 @@ export function replyOf<T>(attempt: Attempt, schema: z.ZodType<T>): Reply<T> {
     : { ok: false, code: "malformed", status, why: body.slice(0, 300) };
 }
 
-/** The outcome of an operation that a peer gave this reply to. */
+/** Converts a peer's reply to the outcome of an operation. */
 export function outcomeOf(
   { endpoint: { ordinal: endpoint } }: { readonly endpoint: Endpoint },
   reply: Reply<unknown>,

@@ -1,13 +1,13 @@
 import type { Endpoint } from "../../schema/run/spec.ts";
 
-/** Counters of inserted events, as ceramic-one names it now and as it did. */
+/** The current and the former name of ceramic-one's counter of inserted events. */
 const counters = ["ceramic_one_store_key_value_insert_count_total", "ceramic_store_key_value_insert_count_total"];
 const limitMs = 5_000;
 
 /**
- * Events that ceramic-one came to store since it started, by its metrics.
+ * Returns the number of events that ceramic-one has stored since it started, according to its metrics.
  *
- * @throws Error when the network does not say where they are, or they are not among them
+ * @throws Error if the endpoint has no metrics address, or the counter is missing
  */
 export async function storedEvents({ pod, attributes }: Endpoint): Promise<number> {
   if (attributes?.metrics === undefined) {
@@ -18,9 +18,9 @@ export async function storedEvents({ pod, attributes }: Endpoint): Promise<numbe
 }
 
 /**
- * The counter in a text of Prometheus's exposition format, summed over its labels.
+ * Returns the event counter from text in the Prometheus exposition format, summed over all labels.
  *
- * @throws Error when it is not there
+ * @throws Error if the counter is missing
  */
 export function countIn(text: string): number {
   for (const name of counters) {

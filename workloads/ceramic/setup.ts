@@ -15,17 +15,17 @@ import { documentGenesis, modelGenesis, streamId, streamTypes } from "./streams.
 
 export type Parameters = z.output<typeof ceramicParameters>;
 
-/** Inputs for one worker's preparations before the load. */
+/** The inputs for one worker's setup before the load. */
 export interface SetupPlace {
   readonly spec: Pick<RunSpec, "run" | "seed" | "operations">;
   readonly worker: number;
   readonly parameters: Parameters;
   readonly peers: readonly CeramicPeer[];
-  /** One of the admins of every peer. */
+  /** An identity that is an admin on every peer. */
   readonly admin: Signer;
   /** The secret that authors' keys are derived from. */
   readonly secret: Uint8Array;
-  /** When all has to be there, by `performance.now`. */
+  /** The deadline for the setup, on the `performance.now` clock. */
   readonly untilMs: number;
 }
 
@@ -33,9 +33,9 @@ const requestLimitMs = 30_000;
 const pauseMs = 500;
 
 /**
- * The admin's private key, 32 bytes.
+ * Reads the admin's 32-byte private key.
  *
- * @throws Error when the network gives no credentials, or not these
+ * @throws Error if the network provides no credentials, or the key is invalid
  */
 export async function readSecret(credentials: string | undefined): Promise<Uint8Array> {
   if (credentials === undefined) {
@@ -48,7 +48,7 @@ export async function readSecret(credentials: string | undefined): Promise<Uint8
   return Buffer.from(text, "hex");
 }
 
-/** Models and authors of one worker, with the documents they begin with; every peer indexes the models. */
+/** Creates one worker's authors with their models and initial documents, and makes every peer index the models. */
 export async function prepareAuthors(place: SetupPlace): Promise<Author[]> {
   const { parameters, worker, peers } = place;
   const signers = Array.from({ length: parameters.authors }, (_, index) => signerOf(place, index));
@@ -69,7 +69,7 @@ export async function prepareAuthors(place: SetupPlace): Promise<Author[]> {
   return authors;
 }
 
-/** Id of a model's stream by shape. */
+/** The stream ID of the model for each document shape. */
 type Models = Partial<Record<DocumentShape, string>>;
 
 function signerOf({ spec, parameters, admin, secret, worker }: SetupPlace, index: number): Signer {
@@ -78,13 +78,16 @@ function signerOf({ spec, parameters, admin, secret, worker }: SetupPlace, index
     : new Signer(derivedSeed(secret, `orrery/ceramic/${spec.run}/${spec.seed}/${worker}/${index}`));
 }
 
-/** The peer that a worker's author keeps to. */
+/** Returns the peer that an author of a worker always uses. */
 export function peerOf<Peer>({ parameters }: SetupPlace, peers: readonly Peer[], worker: number, author: number): Peer {
   const place = { first: 0, worker, spread: worker + author }[parameters.peers];
   return peers[place % peers.length] as Peer;
 }
 
-/** Models of this run have names of their own, so that another run's documents are never counted among them. */
+/**
+ * Creates one model per document shape. The names are unique to the run, so that documents of other runs are never
+ * counted.
+ */
 async function makeModels(place: SetupPlace, signer: Signer, owner: string): Promise<Models> {
   const { parameters, peers, worker, spec } = place;
   const peer = peerOf(place, peers, worker, 0);
@@ -130,7 +133,10 @@ async function makeDocuments(place: SetupPlace, author: Author): Promise<void> {
   }
 }
 
-/** A document that is yet to be sent. `name` is its own: two documents of one name, author and content are one. */
+/**
+ * Builds a document without sending it. `name` must be unique, because documents with the same name, author and content
+ * are identical.
+ */
 export function newDocument(
   { models, signer }: Author,
   shape: DocumentShape,
@@ -149,9 +155,9 @@ export function newDocument(
 }
 
 /**
- * Repeats a request until it succeeds.
+ * Retries a request until it succeeds or the setup deadline passes.
  *
- * @throws Error saying what could not be done, and the last reason
+ * @throws Error that states what failed, with the last error
  */
 export async function retryUntil<T>(
   { untilMs }: SetupPlace,
@@ -171,7 +177,7 @@ export async function retryUntil<T>(
   }
 }
 
-/** Does something for each of a list, `limit` at a time; results are in its order. */
+/** Maps a list with at most `limit` concurrent calls, and returns the results in order. */
 export async function mapLimited<A, B>(
   list: readonly A[],
   work: (item: A, index: number) => Promise<B>,

@@ -6,32 +6,33 @@ import * as digest from "multiformats/hashes/digest";
 import type { Jws, Signer } from "./did.ts";
 
 /*
- * Streams of Ceramic as @ceramicnetwork/{streamid,common,stream-model,stream-model-instance} of js-ceramic 6 make them.
- * Made here rather than with those packages (173 with what they depend on, 91 MB) because the driver sends nothing else,
- * and because a commit's name has to be known before it is sent: its feed may tell it before its answer arrives.
+ * Builds Ceramic streams in the same way as @ceramicnetwork/{streamid,common,stream-model,stream-model-instance} of
+ * js-ceramic 6. Those packages are not used because they are large (173 packages and 91 MB with dependencies) and the
+ * driver needs little of them. The driver must also know a commit's ID before sending it, because the feed may report
+ * the commit before the response arrives.
  */
 
-/** Type of a stream, as its id has it. */
+/** The stream type codes, as encoded in a stream ID. */
 export const streamTypes = { model: 2, document: 3 } as const;
 
-/** Multicodecs: a stream's id, a signed block, SHA-256. */
+/** The multicodec codes for a stream ID, a signed block (dag-jose) and SHA-256. */
 const streamIdCodec = Uint8Array.of(0xce, 0x01);
 const dagJoseCode = 0x85;
 const sha256Code = 0x12;
 
-/** Id of what all models are made by: type 4, and the text model-v1 itself for a hash. */
+/** The ID of the meta model that all models refer to: type 4, with the literal text `model-v1` in place of a hash. */
 const metaModel = base36.decode("kh4q0ozorrgaq2mezktnrmdwleo1d");
 
-/** A signed commit, and what it is known by. */
+/** A signed commit with its CID. */
 export interface Commit {
   readonly cid: CID;
-  /** As the HTTP API takes it. */
+  /** The commit in the format that the HTTP API accepts. */
   readonly container: { readonly jws: Jws & { readonly link: string }; readonly linkedBlock: string };
-  /** Its blocks: the signature first, then what is signed. */
+  /** The commit's blocks: the signature envelope, then the signed payload. */
   readonly blocks: readonly { readonly cid: CID; readonly bytes: Uint8Array }[];
 }
 
-/** The first commit of a model: the same definition, signed by the same, is the same model. */
+/** Builds the genesis commit of a model. The same definition and signer always yield the same model. */
 export function modelGenesis(signer: Signer, definition: object): Commit {
   return signedCommit(signer, {
     data: definition,
@@ -40,9 +41,9 @@ export function modelGenesis(signer: Signer, definition: object): Commit {
 }
 
 /**
- * The first commit of a document.
+ * Builds the genesis commit of a document.
  *
- * @param unique 12 bytes that tell it from others of the same content.
+ * @param unique 12 bytes that distinguish the document from others with the same content.
  */
 export function documentGenesis(signer: Signer, model: string, content: object, unique: Uint8Array): Commit {
   return signedCommit(signer, {
@@ -51,29 +52,29 @@ export function documentGenesis(signer: Signer, model: string, content: object, 
   });
 }
 
-/** A change to a document, as a JSON patch (RFC 6902) of what it is after the commit `prev`. */
+/** Builds a commit that applies a JSON patch (RFC 6902) to a document's state after the commit `prev`. */
 export function documentChange(signer: Signer, genesis: CID, prev: CID, patch: readonly object[]): Commit {
   return signedCommit(signer, { data: patch, prev, id: genesis });
 }
 
-/** `k...`: what a stream is known by. */
+/** Returns the ID of a stream, in base36 (`k...`). */
 export function streamId(type: number, genesis: CID): string {
   return base36.encode(Buffer.concat([streamIdCodec, Uint8Array.of(type), genesis.bytes]));
 }
 
-/** `k...`: what one state of a stream is known by, after that commit. */
+/** Returns the ID of a stream's state after a commit, in base36 (`k...`). */
 export function commitId(type: number, genesis: CID, commit: CID): string {
   const last = commit.equals(genesis) ? Uint8Array.of(0) : commit.bytes;
   return base36.encode(Buffer.concat([streamIdCodec, Uint8Array.of(type), genesis.bytes, last]));
 }
 
-/** The document whose state a commit id names: its id, and its first commit. */
+/** Returns the stream ID and the genesis CID of the document that a commit ID belongs to. */
 export function documentOf(commit: string): { readonly id: string; readonly genesis: CID } {
   const [genesis] = CID.decodeFirst(base36.decode(commit).subarray(streamIdCodec.length + 1));
   return { id: streamId(streamTypes.document, genesis), genesis };
 }
 
-/** CID of a block that is encoded as dag-cbor. */
+/** Returns the CID of a dag-cbor block. */
 export const cborCid = (bytes: Uint8Array): CID => hashed(dagCbor.code, bytes);
 
 function signedCommit(signer: Signer, payload: object): Commit {

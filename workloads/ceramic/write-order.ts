@@ -1,16 +1,16 @@
 /**
- * This worker's writes, in order by stream. A peer's feed tells the newest state of a stream only: what came before it
- * shows there too, though it may never be told.
+ * Tracks the order of this worker's writes in each stream. A peer's feed reports only the latest state of a stream,
+ * which implies that all earlier writes are visible too, even if they are never reported.
  */
 export class WriteOrder {
   readonly #streams = new Map<string, string[]>();
   readonly #places = new Map<string, { readonly stream: string; readonly place: number }>();
-  /** By member and stream: how many of its writes were told. */
+  /** The number of writes that have been reported, by member and stream. */
   readonly #told = new Map<string, number>();
-  /** By member: writes that were told, over all streams. */
+  /** The total number of writes that have been reported, by member. */
   readonly #sums = new Map<number, number>();
 
-  /** Takes note of a write before it is sent, so that it is known whenever it shows. */
+  /** Registers a write before it is sent, so that it is recognized whenever it appears in a feed. */
   add(stream: string, event: string): void {
     const events = this.#streams.get(stream) ?? [];
     this.#streams.set(stream, events);
@@ -18,13 +18,13 @@ export class WriteOrder {
   }
 
   /**
-   * The writes that show at a member now that one does: itself, and those before it; without those that were told
-   * before, for js-ceramic tells each new stream twice.
+   * Returns the writes that become visible on a member when it reports `event`: that write and all earlier ones in its
+   * stream. Writes that were already reported are omitted, because js-ceramic reports each new stream twice.
    */
   shownBy(member: number, event: string): readonly string[] {
     const found = this.#places.get(event);
     if (found === undefined) {
-      return []; // somebody else's
+      return []; // The event is not one of this worker's writes.
     }
     const key = `${member} ${found.stream}`;
     const told = this.#told.get(key) ?? 0;
@@ -34,13 +34,16 @@ export class WriteOrder {
     return shown;
   }
 
-  /** True when a feed told of another commit, such as an anchor, before all writes to the stream. */
+  /**
+   * Returns true if a feed reported a foreign commit, such as an anchor, while some writes to the stream were still
+   * unreported.
+   */
   isOvertaken(member: number, stream: string, commit: string): boolean {
     const told = this.#told.get(`${member} ${stream}`) ?? 0;
     return !this.#places.has(commit) && told < (this.#streams.get(stream)?.length ?? 0);
   }
 
-  /** True while a member has not told of some write; one that failed never shows. */
+  /** Returns true while a member has unreported writes. A failed write is never reported. */
   isBehind(member: number): boolean {
     return (this.#sums.get(member) ?? 0) < this.#places.size;
   }

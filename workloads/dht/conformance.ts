@@ -5,14 +5,14 @@ import { z } from "zod";
 import { type CheckServer, checkRules } from "../core/conformance.ts";
 import { jsonOf } from "../core/exchange.ts";
 
-/** Time for one request, ms: a record may take a minute to publish. */
+/** The timeout for one request, in milliseconds. Publishing a record can take a minute. */
 const requestLimitMs = 180_000;
-/** Code of raw content and of SHA-256 in the table of multicodec. */
+/** The multicodec codes for raw content and SHA-256. */
 const raw = 0x55;
 const sha256 = 0x12;
 
 const measurement = z.object({ Duration: z.int().positive(), Error: z.string().nullish() });
-/** Both forms that parsec's servers have had: one measurement, or a list of steps. */
+/** Accepts both response formats that parsec's servers have used: a single measurement, or a list of steps. */
 const answerSchema = z
   .union([measurement, z.object({ Measurements: z.array(measurement).min(1) })])
   .and(z.object({ RoutingTableSize: z.int().min(0) }));
@@ -47,7 +47,11 @@ class Server {
   }
 }
 
-/** Takes an operation's answer apart. @throws Error saying what is wrong with it */
+/**
+ * Parses an operation's response and returns the error that it reports, or an empty string.
+ *
+ * @throws Error if the response is invalid
+ */
 function errorIn({ status, text }: Reply): string {
   if (status !== 200) throw new Error(`status ${status} instead of 200: ${text.slice(0, 200)}`);
   const answer = answerSchema.safeParse(jsonOf(text));
@@ -63,7 +67,7 @@ function cidIn(reply: Reply): string {
   return CID.parse(z.object({ CID: z.string() }).parse(jsonOf(reply.text)).CID).toString();
 }
 
-/** Multihash of what a CID stands for: servers may give CIDs of other versions. */
+/** Returns the multihash of a CID. Servers may return different CID versions for the same content. */
 const hashOf = (cid: string): string => Buffer.from(CID.parse(cid).multihash.bytes).toString("hex");
 
 async function refuses(asked: Promise<Reply>, ...statuses: readonly number[]): Promise<void> {
@@ -124,9 +128,9 @@ const rules: Readonly<Record<string, (server: Server) => Promise<void>>> = {
 };
 
 /**
- * Holds a server of a DHT member against the HTTP interface that the scheduler uses, after parsec's. It publishes a few
- * records of random content.
+ * Checks that a DHT member's server implements the HTTP interface that the scheduler uses, which is modeled on
+ * parsec's. The check publishes a few records with random content.
  *
- * @param url Base URL, e.g. `http://localhost:7070`
+ * @param url The base URL, such as `http://localhost:7070`
  */
 export const checkServer: CheckServer = (url, progress) => checkRules(rules, new Server(url), progress);

@@ -11,7 +11,7 @@ import { Ledger } from "./ledger.ts";
 import { type Answer, DhtMember, peerIdOf } from "./member.ts";
 import { Samples } from "./samples.ts";
 
-/** The load parameters of schema/systems/dht.ts as the plan resolves them: bytes and ms. */
+/** The workload parameters of schema/systems/dht.ts, resolved to bytes and milliseconds. */
 const parametersSchema = z.strictObject({ valueSize: z.int().min(1), settle: z.number().min(0) });
 
 const peerIdLimitMs = 30_000;
@@ -19,7 +19,7 @@ const ledgerLimitMs = 60_000;
 const mostExplained = 50;
 const explainLimitMs = 10_000;
 
-/** A record that was published, and who is to look it up. */
+/** A published record, the member that published it (`from`), and the member that must look it up (`by`). */
 interface Lookup {
   readonly cid: string;
   readonly from: DhtMember;
@@ -27,8 +27,8 @@ interface Lookup {
 }
 
 /**
- * The scheduler: members publish a record in turns, and after each all others look it up, all at once. Members that
- * cannot be reached are left out until they answer again.
+ * Connects the DHT scheduler. Members take turns publishing a record, and all other members then look it up
+ * concurrently. Unreachable members are skipped until they respond again.
  */
 export async function connect(spec: RunSpec, { credentials }: ConnectOptions): Promise<Connector> {
   const { valueSize, settle } = parametersSchema.parse(spec.parameters);
@@ -123,8 +123,8 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
 }
 
 /**
- * Says why records were not found, by asking again: one that was still on its way is there by now, one that none of the
- * members closest to it was given is not.
+ * Diagnoses failed lookups by retrying them. A record that was still propagating is found on retry, whereas a record
+ * that never reached the closest members is not.
  */
 async function explain(missed: readonly Lookup[]): Promise<string | undefined> {
   if (missed.length === 0) return undefined;
@@ -142,7 +142,10 @@ async function explain(missed: readonly Lookup[]): Promise<string | undefined> {
   ].join("; ");
 }
 
-/** Random content, different for each operation and run: a network keeps the records of earlier runs. */
+/**
+ * Generates random content that is unique to the operation and the run, because a network keeps the records of earlier
+ * runs.
+ */
 function contentOf({ random, sequence }: OperationContext, run: string, size: number): Uint8Array {
   const content = Uint8Array.from({ length: size }, () => random.below(256));
   const view = new DataView(content.buffer);
@@ -160,10 +163,13 @@ function outcomeOf({ endpoint: { ordinal: endpoint } }: DhtMember, said: Answer 
   return { ...failed(said.error === "not found" ? "not_found" : "error"), message: said.error };
 }
 
-/** Enough for a member that works; those that hang are as good as gone. */
+/** The timeout for a role query. It is enough for a healthy member, and a hung member is treated as down. */
 const roleLimitMs = 250;
 
-/** A member that answers within 250 ms; its role is the configuration of its client. */
+/**
+ * Returns a member's role, which is the name of its client configuration, or undefined if it does not respond within
+ * 250 ms.
+ */
 export async function role(endpoint: Endpoint): Promise<Member | undefined> {
   const { pod, ordinal, attributes } = endpoint;
   return await peerIdOf(endpoint, roleLimitMs).then(

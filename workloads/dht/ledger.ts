@@ -5,26 +5,26 @@ import { messageOf } from "../../schema/errors.ts";
 import { dhtTables } from "../../schema/systems/dht-tables.ts";
 import type { Tables } from "../core/tables.ts";
 
-/** A measurement as the tables provides_ecs and retrievals_ecs have it. */
+/** A measurement, as stored in the provides_ecs and retrievals_ecs tables. */
 export interface Row {
-  /** Peer id of the member that measured it. */
+  /** The peer ID of the member that made the measurement. */
   readonly peer: string;
   readonly routingTableSize: number;
   readonly seconds: number;
   readonly cid: string;
   readonly error: string | null;
   readonly createdAt: Date;
-  /** Present for what was published. */
+  /** Set only for provide operations. */
   readonly step?: string;
 }
 
 const retryMs = 1_000;
-/** Of the time to finish in; the rest is for reading the tables. */
+/** The fraction of the time limit of `finish` that is used for writing. The rest is for reading the tables. */
 const writingShare = 0.8;
 
 /**
- * Writes measurements into the database of the network. They wait in memory while the database is away, so that its
- * restart costs none of them.
+ * Writes measurements to the network's database. They are buffered in memory while the database is down, so a restart
+ * loses none.
  */
 export class Ledger {
   readonly #sql: postgres.Sql;
@@ -37,8 +37,8 @@ export class Ledger {
   #warned = false;
 
   /**
-   * @param sql Of the network's database; {@link close} ends it.
-   * @param fleets Of the members that are asked; they name this scheduler.
+   * @param sql The connection to the network's database. {@link close} closes it.
+   * @param fleets The fleets of the members under test. They identify this scheduler.
    */
   constructor(sql: postgres.Sql, fleets: readonly string[]) {
     this.#sql = sql;
@@ -54,15 +54,19 @@ export class Ledger {
     this.#waiting.push(row);
   }
 
-  /** Notes that a member did not answer what it was asked at that time; one that was heard of since then is back. */
+  /**
+   * Marks a member as offline because it did not respond to a request sent at the given time, unless it has sent a
+   * heartbeat since.
+   */
   offline(peer: string, asked: Date): void {
     this.#offline.push({ peer, asked });
   }
 
   /**
-   * Writes the rest, and reads the tables. A database that is away costs what it does not take or tell in time.
+   * Writes the remaining measurements and reads the tables. If the database is down, whatever cannot be transferred in
+   * time is omitted.
    *
-   * @returns the tables, none when they cannot be read, and for people what is missing
+   * @returns the tables (empty if they cannot be read) and a human-readable description of any missing data
    */
   async finish(limitMs: number): Promise<{ readonly tables: Tables; readonly missing?: string }> {
     const endMs = performance.now() + limitMs;
@@ -80,7 +84,7 @@ export class Ledger {
     return { tables, ...(missing.length === 0 ? {} : { missing: missing.join("; ") }) };
   }
 
-  /** All members, and the measurements of this scheduler. */
+  /** Reads all members and this scheduler's measurements. */
   async #tables(): Promise<Tables> {
     const sql = this.#sql;
     const scheduler = await this.#schedulerId();
@@ -110,7 +114,7 @@ export class Ledger {
 
   async close(): Promise<void> {
     this.#ending = true;
-    this.#waiting.length = 0; // what still waits would be tried for ever, and keep the driver from ending
+    this.#waiting.length = 0; // Queued rows would otherwise be retried forever and prevent the driver from exiting.
     this.#offline.length = 0;
     await this.#sql.end({ timeout: 1 });
   }
@@ -171,7 +175,10 @@ export class Ledger {
     return this.#scheduler;
   }
 
-  /** Asked for each time: a member that starts again writes a new row, with the same peer id. */
+  /**
+   * Returns the latest node ID of each peer. The result is not cached, because a restarted member inserts a new row
+   * with the same peer ID.
+   */
   async #nodeIds(peers: readonly string[]): Promise<ReadonlyMap<string, number>> {
     const rows = await this.#sql<{ peer_id: string; id: number }[]>`
       SELECT peer_id, max(id) AS id FROM nodes_ecs WHERE peer_id = ANY(${peers as string[]}) GROUP BY peer_id`;

@@ -4,19 +4,19 @@ import type { OperationContext } from "../core/connector.ts";
 import { type Attempt, jsonOf } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 
-/** `Duration` in nanoseconds. */
+/** A measurement that a member reports. `Duration` is in nanoseconds. */
 const measurement = z.object({ Duration: z.number(), Error: z.string().nullish() });
-/** Steps of one operation, each timed from its beginning: the last one stands for all. */
+/** The steps of one operation. Each is timed from the start of the operation, so the last step gives the total. */
 const steps = z
   .object({ Measurements: z.array(measurement).min(1) })
   .transform(({ Measurements }) => Measurements.at(-1) as z.output<typeof measurement>);
-/** The answer to /provide and /retrieve: how publishing or looking up ended, as the member tells it. */
+/** The response to /provide and /retrieve: the result of the operation, as the member reports it. */
 const answerSchema = z
   .object({
-    /** The CID, where it was made from content. */
+    /** The CID of the published content. Empty for lookups. */
     CID: z.string().default(""),
     RoutingTableSize: z.int().default(0),
-    /** These are ours, other servers leave them out. */
+    /** These fields are Orrery extensions, which other servers omit. */
     Hops: z.int().optional(),
     PeersAsked: z.int().optional(),
   })
@@ -27,20 +27,20 @@ const answerSchema = z
     routingTableSize: RoutingTableSize,
     hops: Hops,
     peersAsked: PeersAsked,
-    /** Undefined when it went well. */
+    /** Undefined if the operation succeeded. */
     error: error || undefined,
   }));
 export type Answer = z.output<typeof answerSchema>;
 
-/** A member of the network: publishes records and looks them up when it is told to. */
+/** A client for one DHT member, which publishes and looks up records on request. */
 export class DhtMember {
   readonly endpoint: Endpoint;
-  /** Configuration of its client, by which results are told apart. */
+  /** The name of the member's DHT client configuration. Results are grouped by it. */
   readonly client: string;
   readonly #http: MemberClient;
   readonly #scheduler: string;
 
-  /** @param scheduler Fleets of the scheduler that asks, for the member's metrics. */
+  /** @param scheduler The scheduler's fleets, which the member uses in its metrics. */
   constructor(endpoint: Endpoint, scheduler: string) {
     this.endpoint = endpoint;
     this.client = endpoint.attributes?.client ?? "default";
@@ -48,7 +48,7 @@ export class DhtMember {
     this.#scheduler = scheduler;
   }
 
-  /** It answers, as far as anybody knows. */
+  /** True unless the member is known to be unreachable. */
   get isOnline(): boolean {
     return this.#http.problem === undefined;
   }
@@ -65,7 +65,7 @@ export class DhtMember {
     return this.#http.close();
   }
 
-  /** @returns the attempt itself when the member did not do what it was told */
+  /** Sends a request. Returns the parsed response, or the raw attempt if the request failed. */
   async #ask(path: string, body: object, { headers, remainingMs }: OperationContext): Promise<Answer | Attempt> {
     const json = { "content-type": "application/json", "x-scheduler-id": this.#scheduler };
     const request = { method: "POST", path, headers: { ...headers, ...json }, body: JSON.stringify(body) } as const;

@@ -3,20 +3,23 @@ import { median } from "../core/median.ts";
 import type { Answer } from "./member.ts";
 
 interface Found {
-  /** Clients of the member that published and of the one that looked. */
+  /**
+   * The client configurations of the member that published the record (`from`) and of the member that looked it up
+   * (`by`).
+   */
   readonly from: string;
   readonly by: string;
-  /** Undefined when it did not answer. */
+  /** Undefined if the member did not respond. */
   readonly answer: Answer | undefined;
 }
 
-/** Answers of the members, for the metrics that only this system has; see schema/systems/dht.ts. */
+/** Collects the members' responses for the DHT-specific metrics. See schema/systems/dht.ts. */
 export class Samples {
   #provided: { readonly by: string; readonly answer: Answer }[] = [];
   #found: Found[] = [];
   readonly #tables = new Map<number, { readonly client: string; readonly size: number }>();
 
-  /** Forgets what was sampled; routing tables stay. */
+  /** Discards all samples except the routing table sizes. */
   reset(): void {
     this.#provided = [];
     this.#found = [];
@@ -34,7 +37,7 @@ export class Samples {
     this.#tables.set(ordinal, { client, size });
   }
 
-  /** Each metric for all members together, by client, and by pairs of clients. */
+  /** Returns each metric for all members together, per client configuration, and per pair of client configurations. */
   measurements(clients: readonly string[]): Measurements {
     const pairs = clients.flatMap((from) => clients.map((by) => ({ from, by })));
     return Object.assign(

@@ -10,17 +10,20 @@ const rebroadcastLimitMs = 2_000;
 
 const quantity = z.string().transform(BigInt);
 
-/** Private key of account number n, from the key in the credentials; components/quorum/keys.ts knows its address. */
+/**
+ * Derives the private key of an account from the key in the credentials. components/quorum/keys.ts derives the matching
+ * address.
+ */
 export function accountKey(accountsKey: string, ordinal: number): Uint8Array {
   return new Uint8Array(deriveKey(accountsKey, `account/${ordinal}/secp256k1`));
 }
 
 /**
- * The accounts of one worker, by the files `accounts-key` and `accounts` of the credentials' folder: a key that accounts are
- * derived from, see {@link accountKey}, and how many have a balance in the first block. They are shared out among workers, so
- * that no account has two owners and each owner knows its nonces.
+ * Loads the accounts of one worker. The credentials folder contains `accounts-key`, from which accounts are derived
+ * (see {@link accountKey}), and `accounts`, the number of accounts funded in the genesis block. Each account belongs to
+ * exactly one worker, so that the worker can track its nonces.
  *
- * @throws Error when there is none for this worker.
+ * @throws Error if no account is left for this worker.
  */
 export async function ownAccounts(
   folder: string | undefined,
@@ -48,13 +51,13 @@ export async function ownAccounts(
 }
 
 /**
- * One account and its nonces, which are counted here: asking the node for each would cost a round trip and could not
- * tell what is under way. A transaction whose end is not known keeps its nonce; it is sent again when the account is
- * next used, because all later ones wait for it.
+ * An account with locally tracked nonces. Querying the node for each nonce would cost a round trip and miss in-flight
+ * transactions. A transaction with an unknown outcome keeps its nonce and is resent when the account is next used,
+ * because all later transactions depend on it.
  */
 export class Account {
   readonly key: Uint8Array;
-  /** 0x and hex. */
+  /** The address, as 0x-prefixed hex. */
   readonly address: string;
   readonly #unsettled = new Map<number, Signed>();
   readonly #free: number[] = [];
@@ -67,7 +70,7 @@ export class Account {
     this.address = addressOf(key);
   }
 
-  /** The lowest nonce that nobody has. */
+  /** Reserves and returns the lowest unused nonce. */
   take(): number {
     const free = this.#free.shift();
     if (free !== undefined) {
@@ -77,29 +80,29 @@ export class Account {
     return this.#next - 1;
   }
 
-  /** A transaction with this nonce is about to be sent. */
+  /** Records that a transaction with this nonce is about to be sent. */
   sending(nonce: number, signed: Signed): void {
     this.#unsettled.set(nonce, signed);
   }
 
-  /** The transaction is in a block. */
+  /** Records that the transaction with this nonce is in a block. */
   settled(nonce: number): void {
     this.#unsettled.delete(nonce);
   }
 
-  /** The transaction is surely with no node: the next one gets its nonce. */
+  /** Releases a nonce for reuse. Call this only if no node received the transaction. */
   giveBack(nonce: number): void {
     this.#unsettled.delete(nonce);
     this.#free.push(nonce);
     this.#free.sort((a, b) => a - b);
   }
 
-  /** The fate of a transaction is not known, or nonces are not as they were counted. */
+  /** Marks the account for recovery, because a transaction's outcome is unknown or the local nonce count is wrong. */
   doubt(): void {
     this.#doubtful = true;
   }
 
-  /** Makes a doubtful account usable again, if it is; those who ask meanwhile wait for the same. */
+  /** Recovers the account if it is marked for recovery. Concurrent callers share one recovery. */
   async ready(node: NodeRpc): Promise<void> {
     if (this.#doubtful) {
       this.#recovery ??= this.recover(node).finally(() => {
@@ -110,9 +113,9 @@ export class Account {
   }
 
   /**
-   * Asks a node for the account's next nonce, forgets what is settled below it, and sends again what is not.
+   * Queries a node for the account's next nonce, discards the transactions that were mined, and resends the others.
    *
-   * @throws RpcSilence or RpcRefusal when the node does not tell.
+   * @throws RpcTransportError or RpcError if the node does not return the nonce.
    */
   async recover(node: NodeRpc): Promise<void> {
     const count = async (block: string) =>

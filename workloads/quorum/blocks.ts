@@ -8,12 +8,12 @@ const quantity = z
   .transform(Number);
 const blockSchema = z.object({
   number: quantity,
-  /** 0x and hex, like the hashes of its transactions. */
+  /** The block hash, as 0x-prefixed hex like the transaction hashes. */
   hash: z.string(),
   parentHash: z.string(),
   transactions: z.array(z.string()),
 });
-/** A block as far as a driver looks into it. */
+/** The fields of a block that the driver uses. */
 export type Block = z.output<typeof blockSchema>;
 
 const messageSchema = z.union([
@@ -21,22 +21,27 @@ const messageSchema = z.union([
   z.object({ method: z.literal("eth_subscription"), params: z.object({ result: z.object({ hash: z.string() }) }) }),
 ]);
 
-/** Further back than this a stream does not go to catch up. */
+/** The maximum number of missed blocks that a new stream replays. */
 const mostMissed = 2_000;
 const connectLimitMs = 2_000;
 
 export interface BlockSink {
-  /** The stream flows and tells of every block after `base`; `whole` when that is the one asked for. */
+  /**
+   * Called once subscribed. The stream delivers every block after `base`. `isComplete` is false if blocks were skipped.
+   */
   opened(whole: boolean, base: number): void;
-  /** A block came; `replayed` when it was there before the stream. Of a changed chain blocks come anew from the fork on. */
+  /**
+   * Called for each block. `replayed` is true if the block existed before the stream opened. After a reorg, blocks are
+   * delivered again from the fork point.
+   */
   block(block: Block, replayed: boolean): void;
 }
 
 /**
- * Follows the new blocks of one node over WebSocket (`eth_subscribe` newHeads) until the signal, beginning after a block,
- * or with those that are still to come.
+ * Follows one node's new blocks over WebSocket (`eth_subscribe` newHeads) until the signal aborts. The stream starts
+ * after block `after`, or with the next new block if `after` is null.
  *
- * @throws Error when the stream cannot be had or ends.
+ * @throws Error if the stream cannot be opened or ends.
  */
 export async function followBlocks(
   url: string,
@@ -47,7 +52,7 @@ export async function followBlocks(
   signal.throwIfAborted();
   const socket = new WebSocket(url, { handshakeTimeout: connectLimitMs, perMessageDeflate: false });
   const messages = on(socket, "message", { signal, close: ["close"] });
-  socket.on("error", () => undefined); // whoever waits for a message is told; what comes later concerns nobody
+  socket.on("error", () => undefined); // Pending reads receive the error themselves, and later errors are irrelevant.
   try {
     await once(socket, "open", { signal });
     await new BlockStream(socket, messages, sink).follow(after);
@@ -58,16 +63,19 @@ export async function followBlocks(
   }
 }
 
-/** The blocks of one stream in order. It has one call under way at a time; new heads that come meanwhile wait. */
+/**
+ * Delivers the blocks of one subscription in order. Only one call is in flight at a time, and new heads are queued
+ * until it completes.
+ */
 class BlockStream {
   readonly #socket: WebSocket;
   readonly #messages: AsyncIterator<unknown[]>;
   readonly #sink: BlockSink;
-  /** Hashes of blocks that are to be looked at. */
+  /** The hashes of the new heads that have not been processed yet. */
   readonly #heads: string[] = [];
-  /** Hashes of the last blocks that were told, by number. */
+  /** The hashes of the recently delivered blocks, by block number. */
   readonly #told = new Map<number, string>();
-  /** Blocks up to here are not asked for. */
+  /** Blocks up to this number are not delivered. */
   #base = 0;
 
   constructor(socket: WebSocket, messages: AsyncIterator<unknown[]>, sink: BlockSink) {
@@ -76,7 +84,7 @@ class BlockStream {
     this.#sink = sink;
   }
 
-  /** Tells what was missed, then every new block, for ever. */
+  /** Delivers the missed blocks and then every new block, until the stream fails. */
   async follow(after: number | null): Promise<never> {
     await this.#call("eth_subscribe", ["newHeads"]);
     const latest = await this.#block("eth_getBlockByNumber", "latest");
@@ -92,7 +100,7 @@ class BlockStream {
     }
   }
 
-  /** Tells a block, and before it those between it and the last one told that it builds on. */
+  /** Delivers a block, preceded by any of its ancestors that have not been delivered yet. */
   async #tellUpTo(head: Block, replayed: boolean): Promise<void> {
     const chain: Block[] = [];
     for (let block = head; block.number > this.#base && this.#told.get(block.number) !== block.hash; ) {
@@ -119,7 +127,7 @@ class BlockStream {
     }
   }
 
-  /** Takes the next message; returns it when it is the answer to a call, and keeps it when it is a new head. */
+  /** Reads the next message. A response to a call is returned, and a new head is queued. */
   async #take() {
     const { value, done } = await this.#messages.next();
     if (done === true) throw new Error("the node ended the stream");

@@ -11,7 +11,7 @@ const call = (method: string, ...params: readonly unknown[]) => ({
   json: { jsonrpc: "2.0", id: 1, method, params },
 });
 
-/** Reads the chain through Ethereum's JSON-RPC API. The run specification has the depth at which blocks are final. */
+/** Reads the chain through Ethereum's JSON-RPC API. The finality depth comes from the run specification. */
 export function blocks(): BlockReader {
   const reader = describedBlocks(
     {
@@ -37,8 +37,8 @@ export function blocks(): BlockReader {
 }
 
 /**
- * A copy of a twin that only follows the chain tests nothing, so its height counts only while it signs as the validator. The node
- * has to report this itself, because a signature in a block does not show which copy made it.
+ * Throws unless a twin's copy is signing as the validator. A copy that merely follows the chain tests nothing, so its
+ * height must not count. The node is queried directly, because a block's signature does not reveal which copy made it.
  */
 async function requireSigning(member: Endpoint): Promise<void> {
   const { address = "", consensus } = member.attributes ?? {};

@@ -21,7 +21,7 @@ import { fromHex } from "./transaction.ts";
 export { blocks } from "./chain.ts";
 export { role } from "./role.ts";
 
-/** The load parameters of schema/systems/quorum.ts as the plan resolves them: sizes in bytes. */
+/** The workload parameters of schema/systems/quorum.ts, with sizes resolved to bytes. */
 const parametersSchema = z.object({
   keys: z.int().min(1).default(1_000),
   valueSize: z.int().min(1),
@@ -33,7 +33,10 @@ const readLimitMs = 5_000;
 const receiptPauseMs = 100;
 const quantity = z.string().transform(BigInt);
 
-/** Connects one worker to a quorum network: accounts of its own, signing here, and one stream of blocks. */
+/**
+ * Connects one worker to a quorum network. The worker has its own accounts, signs locally, and follows one stream of
+ * blocks.
+ */
 export async function connect(spec: RunSpec, { worker, credentials }: ConnectOptions): Promise<Connector> {
   const { reference, ...parameters } = parametersSchema.parse(spec.parameters);
   const nodes = spec.endpoints.map((endpoint) => new NodeRpc(endpoint));
@@ -42,7 +45,7 @@ export async function connect(spec: RunSpec, { worker, credentials }: ConnectOpt
   const inclusions = new Inclusions(nodes, first);
   const open: { close(): Promise<void> }[] = [...nodes];
   const close = async (): Promise<void> => {
-    await inclusions.close(); // first of all: operations end, and nobody asks the nodes any more
+    await inclusions.close(); // Close this first, so that pending operations end and stop querying the nodes.
     await Promise.all(open.map((one) => one.close()));
   };
   try {
@@ -53,7 +56,7 @@ export async function connect(spec: RunSpec, { worker, credentials }: ConnectOpt
     const client = new QuorumClient({ spec, worker, nodes, sender, way: publicWay(chain) }, parameters);
     open.push(client);
     await client.prepare();
-    // One worker alone compares itself with a raw sender: two at a time would share the nodes.
+    // Only the first worker runs the comparison with a raw sender, because two at once would compete for the nodes.
     const setup = { chain, sender, account: accounts[0] as Account, node };
     return {
       operations: {
@@ -87,7 +90,7 @@ interface Session {
   readonly worker: number;
   readonly nodes: readonly NodeRpc[];
   readonly sender: Sender;
-  /** The way of public transactions. */
+  /** The route for public transactions. */
   readonly way: Way;
 }
 
@@ -102,7 +105,10 @@ class QuorumClient {
   readonly #keys: number;
   readonly #makeValue: (sequence: number) => string;
   readonly #written: SampledKeys;
-  /** The worker's own contract, so that no other writes to its keys; made where an operation needs it. */
+  /**
+   * The address of this worker's contract, which no other worker writes to. It is deployed only if an operation needs
+   * it.
+   */
   #contract = "";
   #pairs: readonly PrivatePair[] = [];
 
@@ -113,7 +119,7 @@ class QuorumClient {
     this.#makeValue = valueMaker(session.worker, session.spec.run, valueSize);
   }
 
-  /** Makes the contracts that the operations need. */
+  /** Deploys the contracts that the operations need. */
   async prepare(): Promise<void> {
     const { nodes, spec } = this.#session;
     const { contract_call, contract_read, private_transfer } = spec.operations;
@@ -133,10 +139,11 @@ class QuorumClient {
     await Promise.all(this.#pairs.map(({ node }) => node.close()));
   }
 
-  /** One wei to an account that nobody has. */
+  /** Transfers one wei to a random unowned address. */
   async transfer(context: OperationContext): Promise<Outcome> {
     const to = new Uint8Array(20);
-    new DataView(to.buffer).setUint32(0, 1 + context.random.below(0xffff_fffe)); // the low ones are precompiled contracts
+    // Low addresses are reserved for precompiled contracts.
+    new DataView(to.buffer).setUint32(0, 1 + context.random.below(0xffff_fffe));
     const content = { to, value: 1n, data: new Uint8Array(), gas: transferGas };
     return await this.#session.sender.send(content, this.#session.way, context);
   }
@@ -165,7 +172,7 @@ class QuorumClient {
     return await this.#session.sender.send(deployment(deployCode), this.#session.way, context);
   }
 
-  /** A value written to a contract that two nodes share and no other knows. */
+  /** Writes a value to a private contract that only two nodes share. */
   async privateCall(context: OperationContext): Promise<Outcome> {
     const { node, contract } = this.#pairs[context.sequence % this.#pairs.length] as PrivatePair;
     const content = putContent(contract, context.random.below(this.#keys), this.#makeValue(context.sequence));
@@ -178,7 +185,7 @@ class QuorumClient {
     }
   }
 
-  /** The value in a member's newest state. */
+  /** Reads a key's value from a member's latest state. */
   async readBackAt(key: string, member: number): Promise<string | null> {
     const node = this.#session.nodes.find(({ endpoint }) => endpoint.ordinal === member);
     if (node === undefined) throw new RangeError(`there is no member ${member}`);
@@ -198,8 +205,8 @@ class QuorumClient {
   }
 
   /**
-   * Has a contract made, and finds its address in the receipt. The node asked may have the block a little later than the one
-   * that told of it, and with clique lose it again for a while to a longer chain.
+   * Deploys a contract and returns the address from its receipt. The receipt is polled because the node may get the
+   * block slightly later than the node that reported it, and with clique may temporarily lose it in a reorg.
    */
   async #make(content: Content, way: Way, what: string): Promise<string> {
     const sent = await this.#session.sender.send(content, way, endsIn(contractLimitMs));

@@ -2,11 +2,11 @@ import type { MemberFeed } from "../core/connector.ts";
 import { followBlocks } from "./blocks.ts";
 
 /**
- * Follows the blocks of one member: a transaction shows there when the member tells of a block that holds it. A stream
- * goes on after the last block of the one before, so that nothing is missed; the member has no clock of its own for it,
- * since a block's time is in whole seconds and the same everywhere.
+ * Follows the blocks of one member. A transaction counts as visible when the member reports a block that contains it. A
+ * new stream resumes after the last block of the previous one, so nothing is missed. No member timestamp is used,
+ * because block timestamps have a resolution of one second and are the same on all members.
  *
- * @throws Error when the stream cannot be had or breaks off.
+ * @throws Error if the stream cannot be opened or is interrupted.
  */
 export async function followFeed(feed: MemberFeed, signal: AbortSignal): Promise<void> {
   const after = feed.cursor === null ? null : Number(feed.cursor);

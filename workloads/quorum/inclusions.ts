@@ -11,37 +11,38 @@ const receiptSchema = z.object({ status: z.string().transform(Number) });
 export interface Receipt {
   /** 1 is success, 0 failure. */
   readonly status: number;
-  /** When the block was seen, by `performance.now`. */
+  /** The time at which the block was seen, on the `performance.now` clock. */
   readonly includedAtMs: number;
 }
 
 interface Waiting {
-  /** Node that knows how it ended; only its parties know that of a private one. */
+  /** The only node to query for the receipt, if any. Only the parties to a private transaction know its result. */
   readonly node: NodeRpc | undefined;
   readonly resolve: (receipt: Receipt | undefined) => void;
   readonly timer: NodeJS.Timeout;
-  /** When it was seen in a block; from then on its end is being asked for. */
+  /** The time at which the transaction was seen in a block. Its status is requested from then on. */
   includedAtMs: number | undefined;
 }
 
 /**
- * A node that tells of no block for this long, while some are waited for and another has more, is left for the next.
- * Doubled each time until there is a block, because on a busy machine all may be slow.
+ * The stream fails over to the next node if the current one reports no block for this long while transactions are
+ * pending and another node is ahead. The timeout doubles with each failover until a block arrives, because all nodes
+ * may be slow on a busy machine.
  */
 const leastSilenceMs = 2_000;
 const longestSilenceMs = 16_000;
-/** Between one node and another having a block. */
+/** The time allowed for a block to propagate between nodes. */
 const spreadMs = 250;
 const reopenPauseMs = 200;
 const receiptLimitMs = 5_000;
 const statusesAttempts = 6;
-/** Between two times of asking: a node may tell of a block a little before another has it. */
+/** The initial delay between receipt requests. One node may report a block slightly before another has it. */
 const receiptPauseMs = 50;
 const longestReceiptPauseMs = 1_000;
 
 /**
- * Tells when transactions are in a block: one stream of blocks for all of them, from one node at a time, and the receipts
- * of those that are waited for. Nothing is asked for each transaction while it waits.
+ * Detects when transactions are included in a block. It follows a single block stream, from one node at a time, and
+ * fetches the status of the awaited transactions once they appear. Pending transactions are not polled individually.
  */
 export class Inclusions {
   readonly #nodes: readonly NodeRpc[];
@@ -53,21 +54,22 @@ export class Inclusions {
   #silenceMs = leastSilenceMs;
   #last: number | null = null;
 
-  /** @param first Number of the node to begin with. */
+  /** @param first The index of the node to follow first. */
   constructor(nodes: readonly NodeRpc[], first: number) {
     this.#nodes = nodes;
     this.#ended = this.#follow(first);
   }
 
   /**
-   * The receipt of a transaction, once it is in a block; undefined when that takes too long, or nobody waits any more.
+   * Waits for a transaction to be included and returns its receipt. Resolves to undefined on timeout or if the wait is
+   * canceled.
    *
-   * @param hash Of the transaction, before it is sent.
-   * @param node The only one to ask for the receipt; any one when absent.
+   * @param hash The transaction's hash. Call this method before sending the transaction.
+   * @param node The only node to query for the receipt. By default, any node is used.
    */
   expect(hash: string, limitMs: number, node?: NodeRpc): Promise<Receipt | undefined> {
     if (this.#waiting.size === 0) {
-      this.#heardMs = performance.now(); // until now there was nothing to be heard
+      this.#heardMs = performance.now(); // The silence timeout starts only once a transaction is pending.
     }
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.forget(hash), Math.max(0, limitMs));
@@ -75,7 +77,7 @@ export class Inclusions {
     });
   }
 
-  /** Nobody waits for the transaction any more. */
+  /** Stops waiting for a transaction. */
   forget(hash: string): void {
     this.#end(hash, undefined);
   }
@@ -127,12 +129,15 @@ export class Inclusions {
     }
   }
 
-  /** Leaves a node that tells of nothing while another is further; where all stand still, the chain does. */
+  /**
+   * Fails over if the current node is silent while another node is ahead. If no node advances, the chain itself has
+   * halted.
+   */
   #leaveSilent(): void {
     if (this.#waiting.size === 0 || performance.now() - this.#heardMs < this.#silenceMs) {
       return;
     }
-    this.#heardMs = performance.now(); // asked again after as long a silence
+    this.#heardMs = performance.now(); // The next check happens after another full timeout.
     const stream = this.#stream;
     const silenceMs = this.#silenceMs;
     for (const node of this.#nodes) {
@@ -157,12 +162,16 @@ export class Inclusions {
       if (waiting === undefined || waiting.includedAtMs !== undefined) continue;
       waiting.includedAtMs = this.#heardMs;
       if (waiting.node === undefined) anybodys.push(hash);
-      else void this.#settleOne(hash, waiting.node, teller); // others know nothing of a private one
+      // Other nodes do not know the result of a private transaction.
+      else void this.#settleOne(hash, waiting.node, teller);
     }
     if (anybodys.length > 0) void this.#settle(block, anybodys, teller);
   }
 
-  /** Finds out how transactions of one block ended: all at once if a node can tell, and one by one what is left. */
+  /**
+   * Fetches the statuses of one block's transactions: in a single request if possible, and individually for any that
+   * remain.
+   */
   async #settle(block: string, hashes: readonly string[], teller: NodeRpc): Promise<void> {
     const statuses = await this.#statuses(block, teller);
     for (const hash of hashes) {
@@ -172,7 +181,10 @@ export class Inclusions {
     }
   }
 
-  /** A slow node is asked again, or another: receipts would cost it, and all others, far more. */
+  /**
+   * Fetches all statuses of a block, retrying on other nodes. Falling back to individual receipts would put far more
+   * load on the nodes.
+   */
   async #statuses(block: string, teller: NodeRpc): Promise<ReadonlyMap<string, number> | undefined> {
     for (let turn = 0; turn < statusesAttempts && !this.#closed.signal.aborted; turn += 1) {
       const node = turn === 0 ? teller : (this.#nodes[turn % this.#nodes.length] ?? teller);
@@ -187,7 +199,8 @@ export class Inclusions {
     let pauseMs = receiptPauseMs;
     for (let attempt = 0; this.#waiting.has(hash); attempt += 1) {
       const node = only ?? (attempt % 2 === 0 ? teller : this.#nodes[attempt % this.#nodes.length]) ?? teller;
-      const answer = await node.call("eth_getTransactionReceipt", [hash], receiptLimitMs).catch(() => null); // asked again
+      // A failed request is retried.
+      const answer = await node.call("eth_getTransactionReceipt", [hash], receiptLimitMs).catch(() => null);
       if (answer !== null) {
         this.#end(hash, receiptSchema.parse(answer).status);
         return;
@@ -198,7 +211,7 @@ export class Inclusions {
   }
 }
 
-/** Number of a node's last block, -1 when it does not answer. */
+/** Returns a node's latest block number, or -1 if the node does not respond. */
 async function heightOf(node: NodeRpc): Promise<number> {
   const answer = await node.call("eth_blockNumber", [], receiptLimitMs).catch(() => "-1");
   return Number(answer);

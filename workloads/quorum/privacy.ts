@@ -5,7 +5,7 @@ import type { NodeRpc } from "./rpc.ts";
 import type { Way } from "./sender.ts";
 import { signPrivateTransaction } from "./transaction.ts";
 
-/** A private-transaction manager did not take a payload. */
+/** Thrown if a private transaction manager does not accept a payload. */
 export class PayloadRefusal extends Error {
   readonly code: string;
 
@@ -15,27 +15,28 @@ export class PayloadRefusal extends Error {
   }
 }
 
-/** The private-transaction manager of one node, by the client interface of nodes/ptm. */
+/** A client for one node's private transaction manager, using the client interface of nodes/ptm. */
 export interface PrivateNode {
   readonly node: NodeRpc;
-  /** The way of a transaction whose data is what {@link store} returned. */
+  /** The route for a transaction whose data is a digest returned by {@link store}. */
   readonly way: Way;
   /**
-   * Leaves a payload with the manager.
+   * Stores a payload in the manager.
    *
-   * @returns its digest on the chain, 64 bytes.
-   * @throws PayloadRefusal when the manager did not take it in time.
+   * @returns the payload's 64-byte digest, which goes on the chain.
+   * @throws PayloadRejectedError if the manager did not accept the payload in time.
    */
   store(payload: Uint8Array, limitMs: number): Promise<Uint8Array>;
   close(): Promise<void>;
 }
 
 /**
- * Finds out which interface a node's manager has. With Tessera's, a payload is left there and the node has it given to the
- * parties; with Constellation's it is given to them at once.
+ * Detects the API of a node's private transaction manager and returns a client for it. With Tessera's API, the payload
+ * is stored first and the node triggers its distribution to the parties. With Constellation's API, it is distributed
+ * immediately.
  *
- * @param partner The node that this one shares its private transactions with.
- * @throws Error when the network has no private-transaction managers, or this one does not answer.
+ * @param partner The node with which this node shares its private transactions.
+ * @throws Error if the network has no private transaction managers, or this node's manager does not respond.
  */
 export async function openPrivateNode(node: NodeRpc, partner: Endpoint): Promise<PrivateNode> {
   const url = node.endpoint.attributes?.ptmUrl;

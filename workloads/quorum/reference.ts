@@ -11,23 +11,23 @@ import { signTransaction } from "./transaction.ts";
 
 interface Window {
   readonly sender: "raw" | "connector";
-  /** Until the last transfer was done. */
+  /** The time until the last transfer completed. */
   readonly seconds: number;
-  /** CPU of the driver; what a raw sender signs before is not counted. */
+  /** The driver's CPU time. The raw sender's signing happens beforehand and is not counted. */
   readonly cpuSeconds: number;
 }
 
 export interface ReferencePlan {
-  /** Transfers of each window. */
+  /** The number of transfers in each measurement window. */
   readonly transfers: number;
-  /** Windows of each sender. */
+  /** The number of measurement windows for each sender. */
   readonly pairs: number;
 }
 
 export interface ReferenceSetup {
   readonly chain: Chain;
   readonly sender: Sender;
-  /** Account and node of the raw sender. */
+  /** The account and the node that the raw sender uses. */
   readonly account: Account;
   readonly node: NodeRpc;
 }
@@ -35,17 +35,18 @@ export interface ReferenceSetup {
 const callsOfBatch = 100;
 const pollMs = 20;
 const askLimitMs = 5_000;
-/** Both senders have compiled code and open connections after so many. */
+/** The number of transfers that each sender needs for JIT compilation and opening connections. */
 const warmUpTransfers = 200;
 const windowLimitMs = 40_000;
 
 /**
- * Transfers as fast as the nodes take them, in turns: by a raw sender, which has signed them before, hands batches to one
- * node one after the other and looks at nothing but the account's nonce, and by this connector, which signs each, follows
- * blocks and learns how each ended. Turns alternate (raw, connector, connector, raw, ...), because what else the machine
- * does makes rates vary; fewer are taken where the nodes are slow.
+ * Compares the connector's maximum transfer rate with that of a minimal raw sender. The raw sender signs in advance,
+ * sends sequential batches to one node, and polls only the account's nonce. The connector signs each transfer, follows
+ * blocks and fetches each result. The two alternate (raw, connector, connector, raw, ...) to cancel out background
+ * load. Fewer windows are measured if the nodes are slow.
  *
- * @returns The metrics `reference_rate`, of the raw sender, and `reference_ratio`, the connector's rate by that.
+ * @returns The metrics `reference_rate` (the raw sender's rate) and `reference_ratio` (the connector's rate divided by
+ * it).
  */
 export async function measureReference(
   setup: ReferenceSetup,
@@ -80,7 +81,7 @@ export async function measureReference(
   }
 }
 
-/** By the medians of both senders' windows, so that one slow window decides nothing. */
+/** Compares the median windows of the two senders, so that a single slow window does not affect the result. */
 export function compareWindows(windows: readonly Window[], transfers: number): Measurements {
   const side = (name: Window["sender"]) => {
     const own = windows.filter(({ sender }) => sender === name);
@@ -97,14 +98,14 @@ export function compareWindows(windows: readonly Window[], transfers: number): M
   return { reference_rate: { value: raw.rate }, reference_ratio: { value: reference.ratio, note, reference } };
 }
 
-/** An account that nobody has; the low ones are precompiled contracts. */
+/** Returns an unowned address. Low addresses are avoided because they are precompiled contracts. */
 function receiver(index: number): Uint8Array {
   const to = new Uint8Array(20).fill(0xfe);
   new DataView(to.buffer).setUint32(16, index);
   return to;
 }
 
-/** Signs everything; what is returned sends it and waits until the last one is in a block. */
+/** Signs all transfers, and returns a function that sends them and waits until the last one is in a block. */
 async function prepareRaw({ chain, account, node }: ReferenceSetup, transfers: number, limit: AbortSignal) {
   await account.ready(node);
   const nonces = Array.from({ length: transfers }, () => account.take());
@@ -141,7 +142,7 @@ async function sendConnected({ chain, sender }: ReferenceSetup, transfers: numbe
   for (let index = 0; index < transfers; index += 1) {
     sent.push(sender.send({ to: receiver(index), value: 1n, data: new Uint8Array(), gas }, way, context));
     if (index % callsOfBatch === 0) {
-      await turn(); // what is signed may leave while the rest is
+      await turn(); // Yield to the event loop so that signed transfers are sent while the rest are being signed.
     }
   }
   const codes = (await Promise.all(sent)).flatMap(({ ok, code = "error" }) => (ok ? [] : [code]));

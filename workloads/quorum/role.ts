@@ -3,19 +3,20 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Member } from "../core/connector.ts";
 import { NodeRpc } from "./rpc.ts";
 
-/** Enough for a member that works; those that hang are as good as gone. */
+/** The timeout for a role query. It is enough for a healthy member, and a hung member is treated as down. */
 const roleLimitMs = 500;
 
 const addresses = z.array(z.string());
 
 /**
- * With raft a member is `minter`, which is the leader, or `verifier`. With the others it is `validator` or `observer`, by
- * the list of those who seal blocks.
+ * Returns a member's role. With raft, it is `minter` (the leader) or `verifier`. With other consensus protocols, it is
+ * `validator` if the member is in the list of block sealers, and otherwise `observer`.
  */
 export async function role(endpoint: Endpoint, network: readonly Endpoint[]): Promise<Member | undefined> {
   const node = new NodeRpc(endpoint);
   const ask = async (method: string, ...params: unknown[]) =>
-    await node.call(method, params, roleLimitMs).catch(() => undefined); // another consensus, or no answer
+    // The call fails if the node uses a different consensus protocol or does not respond.
+    await node.call(method, params, roleLimitMs).catch(() => undefined);
   try {
     const [istanbul, clique, raft, leader] = await Promise.all([
       ask("istanbul_getValidators", null),
@@ -36,7 +37,7 @@ export async function role(endpoint: Endpoint, network: readonly Endpoint[]): Pr
   }
 }
 
-/** A node is known by the public key in its enode URL. */
+/** Returns the pod of a node ID, which is the public key in the node's enode URL. */
 function podOfNode(id: unknown, network: readonly Endpoint[]): string | null {
   const known = typeof id === "string" && id !== "";
   return (known && network.find(({ attributes }) => attributes?.enode?.includes(id))?.pod) || null;

@@ -3,7 +3,7 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { type Attempt, type Exchange, jsonOf } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 
-/** A node's refusal in place of a result. */
+/** A JSON-RPC error that a node returned instead of a result. */
 export class RpcRefusal extends Error {
   readonly code: number;
 
@@ -13,9 +13,9 @@ export class RpcRefusal extends Error {
   }
 }
 
-/** There was no answer. */
+/** Thrown if a call received no valid response. */
 export class RpcSilence extends Error {
-  /** False when the request surely never reached the node. */
+  /** False if the request definitely never reached the node. */
   readonly sent: boolean;
   readonly timedOut: boolean;
 
@@ -52,17 +52,23 @@ interface Call {
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: Error) => void;
   readonly sinceMs: number;
-  /** Given up when the node has answered nothing at all for this long, and in any case at that time. */
+  /** The call times out if the node has responded to nothing for `silenceMs`, and at `untilMs` at the latest. */
   readonly silenceMs: number;
   readonly untilMs: number;
 }
 
-/** Batches under way to one node. Calls that come meanwhile make up the next one, so that load makes batches larger. */
+/**
+ * The maximum number of in-flight batches per node. Further calls accumulate in the next batch, so batches grow with
+ * the load.
+ */
 const batchesAtOnce = 4;
 const callsOfBatch = 100;
 const bytesOfBatch = 1_000_000;
 
-/** JSON-RPC over HTTP to one node, in batches. A pod that is started again has another address: connections are made anew. */
+/**
+ * A batching JSON-RPC client for one node over HTTP. It reconnects after a pod restart, which changes the pod's
+ * address.
+ */
 export class NodeRpc {
   readonly endpoint: Endpoint;
   readonly #client: MemberClient;
@@ -74,15 +80,16 @@ export class NodeRpc {
 
   constructor(endpoint: Endpoint) {
     this.endpoint = endpoint;
-    this.#client = new MemberClient(endpoint, { connections: batchesAtOnce + 1 }); // one for statuses
+    // The extra connection is for GraphQL status queries.
+    this.#client = new MemberClient(endpoint, { connections: batchesAtOnce + 1 });
   }
 
   /**
-   * One call.
+   * Makes one call. It times out if the node responds to nothing for `limitMs`.
    *
-   * @param patienceMs A node that answers others meanwhile is waited for so long; `limitMs` when absent.
-   * @throws RpcRefusal what the node answered in place of a result.
-   * @throws RpcSilence when there was no answer in time.
+   * @param patienceMs The total timeout while the node is still responding to other calls. Defaults to `limitMs`.
+   * @throws RpcError if the node returned an error.
+   * @throws RpcTransportError if there was no response in time.
    */
   async call(method: string, params: readonly unknown[], limitMs: number, patienceMs = limitMs): Promise<unknown> {
     if (this.#closed) {
@@ -95,21 +102,22 @@ export class NodeRpc {
       const sinceMs = performance.now();
       this.#waiting.push({ id, text, resolve, reject, sinceMs, silenceMs: limitMs, untilMs: sinceMs + patienceMs });
       if (this.#waiting.length === 1) {
-        setImmediate(() => this.#send()); // whatever else is asked in this turn goes along
+        setImmediate(() => this.#send()); // Other calls made in the same event loop iteration join the batch.
       }
     });
   }
 
-  /** False while the node seems gone. */
+  /** False while the node appears to be down. */
   get serves(): boolean {
     return this.#client.problem === undefined;
   }
 
   /**
-   * The status of every transaction of a block, by hash, in one request of GraphQL (EIP-1767). Receipts have to be asked
-   * for one by one, and for each geth reads the whole block: for a block of 1,000 transactions that is 2 s of its CPU.
+   * Returns the status of every transaction in a block, by hash, using one GraphQL request (EIP-1767). Receipts must be
+   * requested individually, and geth reads the entire block for each, which costs 2 s of CPU for a block of 1,000
+   * transactions.
    *
-   * @returns Undefined when the node does not answer.
+   * @returns Undefined if the node does not respond.
    */
   async statuses(block: string, limitMs: number): Promise<ReadonlyMap<string, number> | undefined> {
     const query = `{block(hash:"${block}"){transactions{hash status}}}`;
@@ -175,7 +183,7 @@ export class NodeRpc {
     return Math.min(untilMs, Math.max(sinceMs, this.#heardMs) + silenceMs) - performance.now();
   }
 
-  /** A batch waits for its most patient call; the others give up before. */
+  /** Waits for a batch's response until its last call times out. Calls with shorter timeouts are rejected earlier. */
   async #await(exchange: Exchange, batch: readonly Call[]): Promise<Attempt | undefined> {
     const open = new Set(batch);
     while (open.size > 0) {

@@ -6,31 +6,36 @@ import type { Inclusions, Receipt } from "./inclusions.ts";
 import { type NodeRpc, RpcRefusal, RpcSilence } from "./rpc.ts";
 import { type Signed, signTransaction, type Transaction } from "./transaction.ts";
 
-/** With less time than this left nothing is tried again. */
+/** The minimum remaining time for a retry. */
 const leastAttemptMs = 20;
-/** A node that has answered nothing for this long is left for another; one that is merely slow is not. */
+/**
+ * The sender fails over to another node if a node has responded to nothing for this long. A merely slow node is kept.
+ */
 const attemptLimitMs = 2_000;
-/** The same for a private transaction, which only its own node can take once its manager has told the parties. */
+/**
+ * The corresponding timeout for a private transaction. Only its own node can accept it, after the node's manager has
+ * distributed the payload.
+ */
 const privateAttemptLimitMs = 10_000;
 const pauseMs = 20;
-/** A transaction that is in no block after this time is handed to another node as well. */
+/** A transaction that is not in a block after this time is also sent to another node. */
 const firstInsistenceMs = 4_000;
 
-/** Content of a transaction, without what the account and the chain add. */
+/** The content of a transaction, without the nonce and the gas price. */
 export type Content = Pick<Transaction, "to" | "value" | "data" | "gas">;
 
-/** A way to sign a transaction and hand it to a node. */
+/** Defines how a transaction is signed and submitted to a node. */
 export interface Way {
   readonly sign: (transaction: Transaction, account: Account) => Signed;
   readonly method: string;
   readonly parameters: (signed: Signed) => readonly unknown[];
-  /** The only node it can go to, and that knows how it ended; any one when absent. */
+  /** The only node that can accept the transaction and report its result. By default, any node is used. */
   readonly node?: NodeRpc;
 }
 
 type Time = Pick<OperationContext, "remainingMs">;
 
-/** A time that is over so many ms from now. */
+/** Returns a deadline that expires `limitMs` from now. */
 export function endsIn(limitMs: number): Time {
   const endMs = performance.now() + limitMs;
   return { remainingMs: () => endMs - performance.now() };
@@ -41,7 +46,7 @@ export interface Chain {
   readonly gasPrice: bigint;
 }
 
-/** The way of a public transaction. */
+/** Returns the route for public transactions. */
 export function publicWay({ id }: Pick<Chain, "id">): Way {
   return {
     sign: (transaction, account) => signTransaction(transaction, account.key, id),
@@ -50,7 +55,7 @@ export function publicWay({ id }: Pick<Chain, "id">): Way {
   };
 }
 
-/** Meaning of a node's refusal, by the words of geth's pool (core/error.go, core/tx_pool.go). */
+/** Maps the error messages of geth's transaction pool (core/error.go, core/tx_pool.go) to codes. */
 const refusals: readonly (readonly [RegExp, "known" | "low" | "taken" | string])[] = [
   [/already known|known transaction/, "known"],
   [/nonce too low/, "low"],
@@ -65,7 +70,7 @@ const refusals: readonly (readonly [RegExp, "known" | "low" | "taken" | string])
 const meaningOf = (refusal: RpcRefusal): string =>
   refusals.find(([pattern]) => pattern.test(refusal.message))?.[1] ?? "refused";
 
-/** Sends transactions of a worker's accounts and waits for their receipts. */
+/** Sends transactions from a worker's accounts and waits for their receipts. */
 export class Sender {
   readonly #chain: Chain;
   readonly #nodes: readonly NodeRpc[];
@@ -81,11 +86,12 @@ export class Sender {
   }
 
   /**
-   * Sends one transaction, to node after node until one takes it, and settles when it is in a block or the time is up.
-   * It succeeds when it did not revert.
+   * Sends one transaction, trying one node after another until one accepts it. Resolves when the transaction is in a
+   * block or the time is up. The outcome is a success if the transaction was included and did not revert.
    */
   async send(content: Content, way: Way, context: Time): Promise<Outcome> {
-    const home = this.#turn++ % this.#accounts.length; // one node for an account keeps its transactions in order
+    // Using one node per account keeps the account's transactions in order.
+    const home = this.#turn++ % this.#accounts.length;
     const account = this.#accounts[home] as Account;
     for (let attempts = 1; ; attempts += 1) {
       const node = way.node ?? this.node(home);
@@ -98,14 +104,14 @@ export class Sender {
     }
   }
 
-  /** The node with this number, counted round, or the next one that serves. */
+  /** Returns the node at this index (modulo the number of nodes), or the next available node after it. */
   node(number: number): NodeRpc {
     const first = number % this.#nodes.length;
     const inTurn = [...this.#nodes.slice(first), ...this.#nodes.slice(0, first)];
     return (inTurn.find(({ serves }) => serves) ?? inTurn[0]) as NodeRpc;
   }
 
-  /** One transaction with one nonce; `code` is `nonce` when another nonce may do. */
+  /** Sends a transaction with one nonce. The outcome's `code` is `nonce` if a retry with another nonce may succeed. */
   async #attempt(account: Account, content: Content, way: Way, first: NodeRpc, context: Time): Promise<Outcome> {
     try {
       await account.ready(first);
@@ -126,7 +132,7 @@ export class Sender {
     const { endpoint, attempts } = handed;
     if (handed.code !== undefined) {
       this.#inclusions.forget(signed.hash);
-      if (handed.code === "nonce") account.settled(nonce); // another transaction has it
+      if (handed.code === "nonce") account.settled(nonce); // Another transaction has used this nonce.
       if (handed.code !== "nonce" && handed.surelyNot) account.giveBack(nonce);
       else account.doubt();
       return { ok: false, code: handed.code, message: handed.message, endpoint, attempts };
@@ -143,24 +149,26 @@ export class Sender {
   }
 
   /**
-   * Waits for a receipt. A node that took a transaction may die before it told another, so one that is in no block after
-   * some time goes to the next node too, at ever longer intervals.
+   * Waits for a receipt, rebroadcasting the transaction to further nodes with exponential backoff. The node that
+   * accepted the transaction may crash before it gossips it.
    */
   async #insist(receipt: Promise<Receipt | undefined>, signed: Signed, way: Way, taker: number, { remainingMs }: Time) {
     let pauseMs = firstInsistenceMs;
     for (let turn = taker + 1; way.node === undefined && remainingMs() > pauseMs; turn += 1) {
       if (await endsWithin(receipt, pauseMs)) break;
       const again = this.node(turn).call(way.method, way.parameters(signed), attemptLimitMs);
-      await again.catch(() => undefined); // most often because it is known already; the receipt tells
+      // A rebroadcast usually fails because the transaction is already known. The receipt determines the outcome.
+      await again.catch(() => undefined);
       pauseMs *= 2;
     }
     return await receipt;
   }
 
   /**
-   * Hands a transaction to a node, to the next where one does not answer: it is the same transaction everywhere.
+   * Submits a transaction to a node, and fails over to the next node if there is no response. That is safe because
+   * every node gets the same signed transaction.
    *
-   * @returns why no node took it, if so; `surelyNot`: none has it
+   * @returns `code` if no node accepted the transaction, and `surelyNot`, which is true if no node can have it
    */
   async #hand(signed: Signed, way: Way, first: NodeRpc, { remainingMs }: Time) {
     let surelyNot = true;
@@ -175,9 +183,10 @@ export class Sender {
       } catch (error) {
         if (error instanceof RpcRefusal) {
           const meaning = meaningOf(error);
-          const distributed = meaning === "refused" && way.node !== undefined; // Tessera takes a payload once
+          const distributed = meaning === "refused" && way.node !== undefined; // Tessera accepts a payload only once.
           if (meaning === "known" || ((meaning === "low" || distributed) && !surelyNot)) {
-            return { endpoint, attempts, code: undefined, surelyNot: false }; // it is there, or was, by an earlier attempt
+            // An earlier attempt already delivered the transaction.
+            return { endpoint, attempts, code: undefined, surelyNot: false };
           }
           const code = meaning === "low" || meaning === "taken" ? "nonce" : meaning;
           return { endpoint, attempts, code, message: error.message, surelyNot };
@@ -193,7 +202,10 @@ export class Sender {
   }
 }
 
-/** Without an abort signal: its error, made for each transaction, was a tenth of the driver's CPU. */
+/**
+ * Returns true if a promise resolves within the time limit. It avoids an abort signal, because creating an abort error
+ * for every transaction costs a tenth of the driver's CPU time.
+ */
 async function endsWithin(promise: Promise<unknown>, limitMs: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<boolean>((resolve) => {
@@ -204,7 +216,7 @@ async function endsWithin(promise: Promise<unknown>, limitMs: number): Promise<b
   return ended;
 }
 
-/** A short stable word for what went wrong between driver and node. */
+/** Returns a short, stable code for an RPC error. Other errors are rethrown. */
 export function codeOf(error: unknown): string {
   if (error instanceof RpcRefusal) {
     return meaningOf(error);

@@ -1,33 +1,33 @@
 import artifact from "./contracts/Storage.json" with { type: "json" };
 import { fromHex, selectorOf, toHex } from "./transaction.ts";
 
-/** Code that makes the contract of contracts/Storage.sol. */
+/** The creation bytecode of contracts/Storage.sol. */
 export const deployCode = fromHex(artifact.bytecode);
 
 const putSelector = selectorOf("put(uint256,bytes)");
 const getSelector = selectorOf("get(uint256)");
 const wordBytes = 32;
 
-/** Data of a call of `put` (contract ABI: head of the key and the value's place, then its length and bytes, padded). */
+/** ABI-encodes a call to `put`: the selector, the key, the value's offset and length, and the padded value. */
 export function encodePut(key: bigint, value: Uint8Array): Uint8Array {
   const padding = new Uint8Array((wordBytes - (value.length % wordBytes)) % wordBytes);
   const words = [word(key), word(BigInt(2 * wordBytes)), word(BigInt(value.length))];
   return new Uint8Array(Buffer.concat([putSelector, ...words, value, padding]));
 }
 
-/** Data of a call of `get`, as 0x and hex. */
+/** ABI-encodes a call to `get`, as 0x-prefixed hex. */
 export function encodeGet(key: bigint): string {
   return toHex(new Uint8Array(Buffer.concat([getSelector, word(key)])));
 }
 
-/** The address has no such contract: for a node that catches up, not yet. */
+/** Thrown if the contract does not exist at the address, which can be temporary on a node that is catching up. */
 export class NoContract extends Error {}
 
 /**
- * Decodes the result of `get`; null when the key was never written.
+ * Decodes the result of `get`. Returns null if the key was never written.
  *
- * @param result 0x and hex.
- * @throws NoContract when it is no answer of this contract.
+ * @param result The result as 0x-prefixed hex.
+ * @throws MissingContractError if the result did not come from this contract.
  */
 export function decodeGet(result: string): Uint8Array | null {
   const bytes = fromHex(result);

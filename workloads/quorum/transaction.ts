@@ -3,32 +3,33 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { keccak_256 } from "@noble/hashes/sha3.js";
 import { getPublicKey, hashes, sign } from "@noble/secp256k1";
 
-hashes.hmacSha256 = (key, message) => hmac(sha256, key, message); // RFC 6979, so that signing needs no randomness
+// Deterministic signing (RFC 6979) needs an HMAC instead of randomness.
+hashes.hmacSha256 = (key, message) => hmac(sha256, key, message);
 hashes.sha256 = sha256;
 
-/** A legacy transaction: what every GoQuorum and clique network takes, before or after EIP-1559. */
+/** A legacy transaction, which every GoQuorum and clique network accepts, with or without EIP-1559. */
 export interface Transaction {
   readonly nonce: number;
   readonly gasPrice: bigint;
   readonly gas: number;
-  /** 20 bytes; empty makes a contract. */
+  /** The recipient's 20-byte address, or empty to create a contract. */
   readonly to: Uint8Array;
   readonly value: bigint;
   readonly data: Uint8Array;
 }
 
 export interface Signed {
-  /** As `eth_sendRawTransaction` takes it: 0x and hex. */
+  /** The encoded transaction for `eth_sendRawTransaction`, as 0x-prefixed hex. */
   readonly raw: string;
-  /** 0x and hex. */
+  /** The transaction hash, as 0x-prefixed hex. */
   readonly hash: string;
 }
 
 /**
  * Signs a public transaction (EIP-155).
  *
- * @param key 32 bytes.
- * @param chainId Not 1 on a GoQuorum network, which takes `v` 37 and 38 for private.
+ * @param key The 32-byte private key.
+ * @param chainId Must not be 1 on a GoQuorum network, which treats a `v` of 37 or 38 as private.
  */
 export function signTransaction(transaction: Transaction, key: Uint8Array, chainId: number): Signed {
   const fields = fieldsOf(transaction);
@@ -36,18 +37,18 @@ export function signTransaction(transaction: Transaction, key: Uint8Array, chain
   return signed(fields, unsigned, key, 2 * chainId + 35);
 }
 
-/** Signs a private transaction of GoQuorum: its data is the hash of a payload; it is bound to no chain. */
+/** Signs a GoQuorum private transaction. Its data is the hash of a payload, and its signature includes no chain ID. */
 export function signPrivateTransaction(transaction: Transaction, key: Uint8Array): Signed {
   const fields = fieldsOf(transaction);
   return signed(fields, encodeList(fields), key, 37);
 }
 
-/** Account of a private key: the last 20 bytes of the hash of its public key, as 0x and hex in lower case. */
+/** Returns the address of a private key: the last 20 bytes of its public key's hash, as lowercase 0x-prefixed hex. */
 export function addressOf(key: Uint8Array): string {
   return toHex(keccak_256(getPublicKey(key, false).subarray(1)).subarray(-20));
 }
 
-/** The first four bytes of the hash of a function's signature, e.g. `get(uint256)`. */
+/** Returns a function selector: the first four bytes of the hash of a signature such as `get(uint256)`. */
 export function selectorOf(signature: string): Uint8Array {
   return keccak_256(new TextEncoder().encode(signature)).subarray(0, 4);
 }
@@ -69,7 +70,7 @@ function signed(fields: readonly Uint8Array[], unsigned: Uint8Array, key: Uint8A
   return { raw: toHex(encoded), hash: toHex(keccak_256(encoded)) };
 }
 
-/** A list of byte strings in RLP (Ethereum yellow paper, appendix B). */
+/** Encodes a list of byte strings in RLP (Ethereum yellow paper, appendix B). */
 export function encodeList(items: readonly Uint8Array[]): Uint8Array {
   const body = Buffer.concat(items.flatMap(encodeString));
   return new Uint8Array(Buffer.concat([header(0xc0, body.length), body]));
@@ -88,7 +89,7 @@ function header(offset: number, length: number): Uint8Array {
   return Uint8Array.of(offset + 55 + size.length, ...size);
 }
 
-/** Big-endian without leading zeros; nothing for 0. */
+/** Encodes a number as big-endian bytes without leading zeros. Zero is encoded as no bytes. */
 function numberBytes(value: bigint): Uint8Array {
   if (value === 0n) {
     return none;
