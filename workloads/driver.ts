@@ -53,4 +53,4 @@ async function main(): Promise<number> {
   }
 }
 
-process.exit(await main()); // a connector of the user's may have left connections open
+process.exit(await main()); // Exit explicitly, because a user-defined connector may have left connections open.

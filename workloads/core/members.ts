@@ -1,56 +1,65 @@
 import type { Answer, Attempt, Bearing, Exchange, MemberRequest } from "./exchange.ts";
 import type { MemberClient } from "./member-client.ts";
 
-/** By default, a request that has waited this long is also sent to another member, if that member answers much sooner. */
+/**
+ * By default, a request that has waited this long is also sent to another member, if that member responds much faster.
+ */
 const patienceMs = 1_000;
 const lookAgainMs = 250;
-/** A member is quick when its last answer took less than this, and nobody has waited longer for the next. */
+/** A member counts as fast if its last response took less than this and it has not been silent for longer. */
 const quickMs = 250;
-/** With less time than this left nothing is tried again. */
+/** A request is not retried if less time than this remains. */
 const leastAttemptMs = 20;
-/** Further attempts may be as many as new operations; this many more at once ... */
+/** The capacity of the retry budget. Each new operation adds one retry to the budget. */
 const burst = 32;
-/** ... and one more this often, since no new operations come where all users wait for answers. */
+/**
+ * While requests wait, one retry is also added at this interval, because no new operations arrive if all users are
+ * waiting.
+ */
 const sweepMs = 20;
 
-/** HTTP statuses of a member that surely did nothing, and of one that does not know whether it did. */
+/** A member returns 503 if it certainly did nothing, and 504 if it does not know whether the request took effect. */
 const unavailable = 503;
 const undecided = 504;
 
-/** The end of a request that may have gone to several members. */
+/** The result of a request that may have been sent to several members. */
 export interface Asked {
   readonly attempt: Attempt;
-  /** The member whose answer or failure is `attempt`. */
+  /** The member that produced `attempt`. */
   readonly member: MemberClient;
-  /** Members it was sent to. */
+  /** The number of members that the request was sent to. */
   readonly attempts: number;
-  /** Another attempt than `attempt` may still take effect. */
+  /** Whether an attempt other than `attempt` may still take effect. */
   readonly lingering: boolean;
-  /** Duration of `attempt` alone; absent if no member was asked. */
+  /** The duration of `attempt` alone. Undefined if the request was not sent to any member. */
   readonly tookMs?: number;
-  /** The first earlier answer after which the request may have taken effect. Later members may only refuse the duplicate. */
+  /**
+   * The first earlier response after which the request may have taken effect. Later members may merely reject it as a
+   * duplicate.
+   */
   readonly earlier?: Answer | undefined;
 }
 
 /** The state that all attempts of one request share. */
 interface Progress {
   readonly request: MemberRequest;
-  /** Members that have declined the request or still work on it. */
+  /** The members that have declined the request or are still processing it. */
   readonly declined: Set<MemberClient>;
   attempts: number;
   lingering: boolean;
   earlier?: Answer;
 }
 
-/** A request that waits until it may go to a member. */
+/** A request that is queued until a member and a retry from the budget are available. */
 interface Waiting {
   readonly remainingMs: () => number;
   readonly go: (member: MemberClient | undefined) => void;
 }
 
 /**
- * Members of which each can serve every request, asked in turns. While none serves, requests wait, and then go as new
- * ones come: a network that comes back is not met by all that was held up, and new operations are served at once.
+ * Balances requests round-robin across members that can each serve every request. While no member is healthy, requests
+ * are queued. They are then released at the rate of new operations, so a recovering network is not flooded with the
+ * backlog and new operations are served immediately.
  */
 export class Members {
   readonly #clients: readonly MemberClient[];
@@ -59,13 +68,13 @@ export class Members {
   #allowance = burst;
   #turn: number;
 
-  /** @param first Position of the member that is asked first. */
+  /** @param first The index of the member that receives the first request */
   constructor(clients: readonly MemberClient[], first: number) {
     this.#clients = clients;
     this.#turn = first;
   }
 
-  /** Sends a request to one member after the other, until one can serve it or the time is up. */
+  /** Sends a request, and retries it on other members until one can serve it or the time runs out. */
   async ask(request: MemberRequest, remainingMs: () => number): Promise<Asked> {
     this.#allow();
     const member = this.#next() ?? (await this.#wait(remainingMs));
@@ -75,7 +84,7 @@ export class Members {
     return await this.#askInTurn(member, { request, declined: new Set(), attempts: 0, lingering: false }, remainingMs);
   }
 
-  /** Asks one member and no other, by its ordinal. */
+  /** Sends a request to the member with this ordinal, without failover. */
   async askOnly(ordinal: number, request: MemberRequest, limitMs: number): Promise<Attempt> {
     const member = this.#clients.find(({ endpoint }) => endpoint.ordinal === ordinal);
     if (member === undefined) throw new RangeError(`there is no member ${ordinal}`);
@@ -118,7 +127,10 @@ export class Members {
     }
   }
 
-  /** Returns undefined when the time is up, or when the request should also go to another member. */
+  /**
+   * Waits for the result. Returns undefined if the time runs out, or if the request should also be sent to another
+   * member.
+   */
   async #resultBeforeResend(
     member: MemberClient,
     exchange: Exchange,
@@ -126,7 +138,8 @@ export class Members {
     remainingMs: () => number,
   ) {
     const { once, resendAfterMs, isNormallyQuick = () => true } = exchange.request;
-    const wasQuick = isNormallyQuick(); // the fault that delays this request may soon make the operation look slow
+    // Read this now, because the fault that delays this request may soon make the operation look slow.
+    const wasQuick = isNormallyQuick();
     const resends = (): boolean =>
       resendAfterMs === undefined
         ? (wasQuick || isNormallyQuick()) && this.#answersSooner(member)
@@ -139,8 +152,8 @@ export class Members {
   }
 
   /**
-   * Sends a copy of a slow request to other members, and keeps waiting for the original. The first success counts. If both fail,
-   * the original's failure counts, because the copy may have been refused only for being a duplicate.
+   * Sends a copy of a slow request to other members and keeps waiting for the original. The first success wins. If both
+   * fail, the original's failure is returned, because the copy may have been rejected only as a duplicate.
    */
   async #raceWithCopy(member: MemberClient, exchange: Exchange, progress: Progress, remainingMs: () => number) {
     const { request, declined, attempts } = progress;
@@ -171,7 +184,7 @@ export class Members {
     return { ...winner, attempts: progress.attempts, lingering: winner.lingering || progress.attempts > attempts };
   }
 
-  /** True when another member answers much sooner. Where all are as slow, asking more of them makes it worse. */
+  /** Returns whether another member responds much faster. If all members are equally slow, resending only adds load. */
   #answersSooner(than: MemberClient): boolean {
     return this.#clients.some(
       (client) =>
@@ -180,8 +193,8 @@ export class Members {
   }
 
   /**
-   * The next in turn that serves, undefined when none does. One on which others wait in vain, one that has declined the
-   * request, or the one that was just asked, is taken only for want of a better one.
+   * Returns the next healthy member in round-robin order, or undefined if there is none. A member that is unresponsive,
+   * has declined the request or was just tried is chosen only if there is no better one.
    */
   #next(asked?: MemberClient, declined?: ReadonlySet<MemberClient>): MemberClient | undefined {
     let best: MemberClient | undefined;
@@ -202,8 +215,8 @@ export class Members {
   }
 
   /**
-   * A member for a further attempt, as soon as there may be one. At once where one has declined and another has not yet been
-   * asked: that holds nothing up.
+   * Returns a member for a retry as soon as the retry budget allows. If the last member declined and an untried member
+   * exists, the retry is immediate and does not use the budget.
    */
   #another(
     asked: MemberClient,
@@ -228,7 +241,7 @@ export class Members {
     return new Promise((go) => this.#waiting.add({ remainingMs, go }));
   }
 
-  /** Allows one more attempt, and lets go who may. */
+  /** Adds one retry to the budget and releases as many queued requests as the budget allows. */
   #allow(): void {
     this.#allowance = Math.min(burst, this.#allowance + 1);
     for (const waiting of this.#waiting) {
@@ -255,7 +268,7 @@ export class Members {
     }
   }
 
-  /** No member could be asked in time. */
+  /** Returns the result for a request that could not be sent to any member in time. */
   #unserved(): Asked {
     const member = this.#clients.find(({ problem }) => problem !== undefined) ?? this.#clients[0];
     if (member === undefined) {
@@ -273,7 +286,7 @@ function askedOf(attempt: Attempt, member: MemberClient, { beganMs }: Exchange, 
 
 const usualSuccess = ({ status }: Answer): boolean => status < 300 || status === 404;
 
-/** True of a member that is starting, stopping, without a leader or gone: it may serve later. */
+/** Returns whether a member is temporarily unavailable: starting, stopping, without a leader or unreachable. */
 const isAway = (attempt: Attempt): boolean =>
   attempt.kind === "failure" || attempt.status === unavailable || attempt.status === undecided;
 

@@ -1,6 +1,6 @@
 import type { LoadObserver } from "./load.ts";
 
-/** Tells one after the other. */
+/** Returns an observer that forwards each event to all given observers in order. */
 export const all = (...observers: readonly LoadObserver[]): LoadObserver => ({
   offered: (...told) => {
     for (const one of observers) one.offered(...told);

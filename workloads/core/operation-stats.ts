@@ -12,11 +12,14 @@ interface Interval {
   offered: number;
   completed: number;
   failed: number;
-  /** Absent until the interval is over. */
+  /** The encoded latency histogram. Undefined until the interval has ended. */
   latency?: string;
 }
 
-/** Everything counted of one operation. Memory grows by one short text a second, not with the operations. */
+/**
+ * The statistics of one operation type. Memory grows by one encoded histogram per second, not with the number of
+ * operations.
+ */
 class OperationRecord {
   offered = 0;
   sent = 0;
@@ -80,15 +83,15 @@ class OperationRecord {
 }
 
 /**
- * Counts what a load does: totals and histograms of the measure phase (by intended time), one interval a second of the
- * whole run, and every operation in the event log.
+ * Records the statistics of a load: totals and histograms for operations scheduled in the measure phase, per-second
+ * intervals for the whole run, and every operation in the event log.
  */
 export class Recorder implements LoadObserver {
   readonly #records: ReadonlyMap<string, OperationRecord>;
   readonly #startUs: number;
   readonly #measureUs: number;
   readonly #events: EventLog;
-  /** Actual minus intended send time in the measure phase. */
+  /** The actual minus the scheduled send time of operations in the measure phase. */
   readonly lateness = emptyHistogram();
   readonly #second = emptyHistogram();
   #currentSecond = 0;
@@ -100,9 +103,9 @@ export class Recorder implements LoadObserver {
   #mostInFlight = 0;
 
   /**
-   * @param startUs The shared start, µs since 1970.
-   * @param measureUs When the measure phase begins.
-   * @param secrets Values that are removed from failure messages.
+   * @param startUs The shared start, in µs since the Unix epoch
+   * @param measureUs The start of the measure phase
+   * @param secrets Values that are removed from failure messages
    */
   constructor(
     operations: readonly string[],
@@ -170,7 +173,7 @@ export class Recorder implements LoadObserver {
     this.#events.add(done, measured, code);
   }
 
-  /** Closes the intervals that are over at this time. */
+  /** Closes the intervals that have ended by `nowUs`. */
   roll(nowUs: number): void {
     const now = this.#secondOf(nowUs);
     while (this.#currentSecond < now) {
@@ -183,7 +186,7 @@ export class Recorder implements LoadObserver {
     }
   }
 
-  /** Progress of the load, without its phase. */
+  /** Returns the progress of the load, without its phase. */
   progress(): Omit<Progress, "phase"> {
     return {
       offered: this.#offered,
@@ -195,7 +198,7 @@ export class Recorder implements LoadObserver {
     };
   }
 
-  /** All results; nothing may be recorded afterwards. */
+  /** Returns the results by operation. Nothing may be recorded afterwards. */
   finish(nowUs: number): Record<string, OperationResult> {
     this.roll(nowUs);
     for (const record of this.#records.values()) {

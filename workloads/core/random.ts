@@ -1,12 +1,14 @@
-/** A seeded source of numbers: the same seed gives the same sequence on every machine. */
+/** A seeded random number generator. The same seed gives the same sequence on every machine. */
 export interface Random {
-  /** Uniform in [0, 1), 53 bits. */
+  /** Returns a uniform number in [0, 1) with 53 bits of precision. */
   next(): number;
-  /** Uniform integer in [0, limit). */
+  /** Returns a uniform integer in [0, limit). */
   below(limit: number): number;
 }
 
-/** Mixes one more number into a 32-bit state with the finalizer of MurmurHash3, which changes every bit of it. */
+/**
+ * Mixes a number into a 32-bit state with the MurmurHash3 finalizer, so that every input bit affects every output bit.
+ */
 function mix(state: number, value: number): number {
   let hash = Math.imul(state ^ value, 0x9e3779b1);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
@@ -15,9 +17,10 @@ function mix(state: number, value: number): number {
 }
 
 /**
- * The generator sfc32 (Chris Doty-Humphrey, PractRand): 128 bits of state, a counter that keeps its period above 2^32.
+ * Creates an sfc32 generator (Chris Doty-Humphrey, PractRand). It has 128 bits of state, including a counter that keeps
+ * its period above 2^32.
  *
- * @param seeds Whole numbers; all of them count, in order, a number beyond 32 bits with all its bits.
+ * @param seeds Integers. Their order matters, and bits beyond the first 32 are used too.
  */
 export function seededRandom(...seeds: readonly number[]): Random {
   let state = 0x243f6a88;
@@ -43,13 +46,13 @@ export function seededRandom(...seeds: readonly number[]): Random {
   return { next, below: (limit) => Math.floor(next() * limit) };
 }
 
-/** All items in random order; the first few are a random choice. */
+/** Returns a copy of the items in random order. Any prefix is a random sample. */
 export function shuffled<Item>(items: readonly Item[], random: Pick<Random, "below">): Item[] {
   const left = [...items];
   return items.flatMap(() => left.splice(random.below(left.length), 1));
 }
 
-/** 32 bits that stand for a text (FNV-1a). */
+/** Returns the 32-bit FNV-1a hash of a string. */
 export function hashText(text: string): number {
   let hash = 0x811c9dc5;
   for (const byte of Buffer.from(text)) {

@@ -7,9 +7,9 @@ import { checkerFile, type Progress, type RunSpec } from "../../schema/run/spec.
 import type { Completed } from "./load.ts";
 
 /**
- * Loads the checkers that can record in a run.
+ * Loads the built-in checkers and the run's custom checkers.
  *
- * @param folder The folder with the code of the project's own checkers. A checker without a file there records nothing.
+ * @param folder The folder with the code of the custom checkers. A checker without a file there records nothing.
  */
 export async function loadCheckers({ checkers = [] }: RunSpec, folder: string): Promise<BuiltInChecker[]> {
   const files = checkers.map((name) => join(folder, checkerFile(name))).filter(existsSync);

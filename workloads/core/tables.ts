@@ -2,7 +2,7 @@ import type { DecodedArray } from "hyparquet";
 import { fileWriter, ParquetWriter, schemaFromColumnData } from "hyparquet-writer";
 import type { TableColumn } from "../../schema/systems/system.ts";
 
-/** A table that only one system has; rows by the names of the columns. */
+/** A system-specific result table. Each row maps column names to values. */
 export interface Table {
   readonly columns: readonly TableColumn[];
   readonly rows: readonly Readonly<Record<string, unknown>>[];
@@ -17,7 +17,7 @@ interface Column<Name> extends Pick<TableColumn, "nullable" | "type"> {
   readonly name: Name;
 }
 
-/** Writes a parquet file, one group of rows after the other. Each group gives the data of a column by its name. */
+/** Writes a Parquet file one row group at a time. Each group is a function that returns a column's data by name. */
 export async function writeParquet<Name extends string>(
   file: string,
   columns: readonly Column<Name>[],
@@ -33,7 +33,7 @@ export async function writeParquet<Name extends string>(
   for (const group of groups) {
     const columnData = dataOf(group);
     await parquet.write({ columnData, rowGroupSize: Math.max(1, columnData[0]?.data.length ?? 0) });
-    await new Promise(setImmediate); // lets a stop signal through between two groups
+    await new Promise(setImmediate); // Yield, so that a stop signal can be handled between row groups.
   }
   await parquet.finish();
 }

@@ -1,14 +1,15 @@
 import { sizeAt, type ValueSizes } from "../../schema/workload/value-sizes.ts";
 import { hashText, seededRandom } from "./random.ts";
 
-/** Characters of the run's hash that a value has at least. */
+/** The minimum number of characters of the run's hash that a value contains. */
 const leastOfRun = 4;
 
 const hashOf = (text: string): string => hashText(text).toString(36);
 
 /**
- * Values that say which write they are of: worker and sequence, then the run's hash, filled up to a size of those asked for. Where that
- * has no room, a value is a hash of all three. So a value that an earlier run has left is no value of this one.
+ * Returns a generator of values that identify their write. A value consists of the worker, the sequence number and the
+ * run's hash, padded to one of the requested sizes. If the size is too small for that, the value is a hash of all
+ * three. Values from an earlier run therefore differ from this run's values.
  */
 export function valueMaker(worker: number, run: string, sizes: ValueSizes): (sequence: number) => string {
   const padding = `.${hashOf(run)}.`.padEnd(sizeAt(sizes, 1), "0123456789abcdefghijklmnopqrstuvwxyz");
@@ -21,7 +22,10 @@ export function valueMaker(worker: number, run: string, sizes: ValueSizes): (seq
   };
 }
 
-/** True for a value that a {@link valueMaker} of another run has made, as far as it is long enough to tell. */
+/**
+ * Returns whether {@link valueMaker} generated a value in a different run. Returns false if the value is too short to
+ * decide.
+ */
 export function isOfEarlierRun(value: string | null, run: string): boolean {
   const [, hash] = /^[0-9a-z]+-[0-9a-z]+\.([0-9a-z]+)\./.exec(value?.slice(0, 64) ?? "") ?? [];
   return hash !== undefined && hash !== hashOf(run);

@@ -30,7 +30,7 @@ import { loadCheckers, startRecorders } from "./recorders.ts";
 import { type Tables, writeTable } from "./tables.ts";
 import { type BeginTelemetry, loadTelemetry } from "./telemetry/load.ts";
 
-/** Input of one worker. */
+/** The input of one worker. */
 export interface WorkerTask {
   readonly spec: RunSpec;
   readonly worker: number;
@@ -39,17 +39,17 @@ export interface WorkerTask {
   readonly node: string;
   /** The folder that holds the run specification. */
   readonly specFolder: string;
-  /** Folder of the network's credentials. */
+  /** The folder that holds the network's credentials. */
   readonly credentials?: string | undefined;
 }
 
 const clockLimitMs = 5_000;
 
 /**
- * Runs one worker from the barrier to the delivery of its results.
+ * Runs one worker, from joining the start barrier to uploading its results.
  *
- * @param stopped Aborts early: nothing more is sent, what was measured is delivered.
- * @throws ConductorError when the run could not be joined or its results not be delivered
+ * @param stopped Ends the load early. The results measured so far are still uploaded.
+ * @throws ConductorError if the worker cannot join the run or upload its results
  */
 export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise<void> {
   const { spec, worker } = task;
@@ -102,13 +102,13 @@ interface Session {
   readonly conductor: ConductorClient;
   readonly startAtMs: number;
   readonly offset: ClockOffset;
-  /** See {@link wallLeadMs}, before the start. */
+  /** The value of {@link wallLeadMs} before the start. */
   readonly wallLead: number;
   readonly stop: AbortSignal;
-  /** Aborts `stop` when the conductor says that the run is over. */
+  /** Aborted when the conductor reports that the run has ended. This also aborts `stop`. */
   readonly unwanted: AbortController;
   readonly beginTelemetry: BeginTelemetry;
-  /** The worker has ended, well or badly. */
+  /** Aborts when the worker has finished, whether it succeeded or failed. */
   readonly over: AbortSignal;
   readonly before: Measurements | undefined;
 }
@@ -222,7 +222,7 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
   return { result, events, files, tables };
 }
 
-/** Compares the clocks once more; a conductor that stays away costs this reading, not the results. */
+/** Measures the clock offset again after the load. If the conductor is unreachable, only this reading is lost. */
 async function readClockAgain({ conductor, offset, wallLead, stop }: Session): Promise<WorkerResult["clock"]> {
   const limit = AbortSignal.any([stop, AbortSignal.timeout(clockLimitMs)]);
   const end = await conductor.clockOffset(limit).catch((error: unknown) => {
@@ -232,7 +232,7 @@ async function readClockAgain({ conductor, offset, wallLead, stop }: Session): P
   return { ...offset, end, wallStepMs: wallLeadMs() - wallLead };
 }
 
-/** The phases as planned, cut off where the worker was stopped. */
+/** Returns the planned phases, truncated at the time the worker was stopped. */
 function phasesOf(spec: RunSpec, unusedCooldownMs: number, stoppedMs: number): WorkerResult["phases"] {
   const { warmupMs, measureMs, cooldownMs } = spec.phases;
   const bounds: [PhaseName, number, number][] = [
@@ -245,7 +245,7 @@ function phasesOf(spec: RunSpec, unusedCooldownMs: number, stoppedMs: number): W
     .map(([name, startMs, endMs]) => ({ name, startMs, endMs: Math.min(endMs, stoppedMs) }));
 }
 
-/** The driver's own condition during the measure phase. */
+/** Monitors the driver's event loop delay and CPU usage during the measure phase. */
 async function watchHealth(clock: Clock, span: Parameters<typeof watchCpuSupply>[1], stop: AbortSignal) {
   const eventLoop = new EventLoopWatch();
   await sleepUntil(clock, span.fromUs, stop);

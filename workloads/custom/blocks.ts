@@ -104,7 +104,10 @@ function compileBlock({ hash: expression = "", parent, transactions }: ChainRequ
   };
 }
 
-/** An entry counts as a block with one transaction. Its hash includes the position, because a duplicate must differ from its original. */
+/**
+ * Treats a log entry as a block with one transaction. The hash includes the position, so a duplicate differs from its
+ * original.
+ */
 function compileEntry(expression: string): ContentIn {
   const entryIn = compileValue(expression);
   return (variables, position) => {

@@ -12,16 +12,16 @@ import { compileMeaning, compileTransaction } from "./parse-response.ts";
 
 /** The longest wait for a new block or for a transaction. */
 const waitLimitMs = 30_000;
-/** A transaction counts as not found once this many new blocks lack it, and this time has passed. */
+/** A transaction counts as missing once it is absent from this many new blocks and this much time has passed. */
 const lookUpLimit = { blocks: 20, ms: 3_000 };
-/** The two latest blocks are looked for among this many heights. */
+/** The number of recent heights that are searched for the two latest blocks. */
 const recentHeights = 64;
 const pollMs = 100;
 
 type Send = (operation: Operation, values: { readonly key: string; readonly value: string }) => Promise<Answer>;
 type FoundBlock = Block & { readonly height: number };
 
-/** Returns the conformance rules of a `chain` section, which one node must keep. */
+/** Returns the conformance rules for a `chain` section, to be checked against one node. */
 export function chainRules(
   client: z.output<typeof clientSchema>,
   node: Endpoint,
@@ -35,7 +35,7 @@ export function chainRules(
     const { transaction } = operation;
     return transaction === undefined ? [] : { name, submit: () => submit(operation, transaction, send) };
   });
-  /** A chain without empty blocks grows only with transactions. */
+  /** Submits a transaction, because a chain without empty blocks grows only when it has transactions. */
   const grow = async (): Promise<void> => void (await submitters[0]?.submit());
   return {
     "chain.head gives a height": async () => void (await head(node)),
@@ -65,7 +65,7 @@ export function chainRules(
   };
 }
 
-/** Sends a transaction, and returns its id. */
+/** Sends a transaction and returns its ID. */
 async function submit(operation: Operation, transaction: string, send: Send): Promise<string> {
   const values = { key: randomUUID(), value: randomUUID() };
   const answer = await send(operation, values);
@@ -73,11 +73,14 @@ async function submit(operation: Operation, transaction: string, send: Send): Pr
   return compileTransaction(transaction)(values, answer);
 }
 
-/** The chain of one node. Heights may be empty, and the newest blocks may not be readable yet. */
+/** Reads the chain of one node. Heights may be empty, and the newest blocks may not be readable yet. */
 class NodeChain {
   readonly #reader: BlockReader;
   readonly #node: Endpoint;
-  /** The error for the highest block, because lower ones may have been pruned. Any other error takes precedence over "no block". */
+  /**
+   * The read error at the greatest height, because lower blocks may have been pruned. Any other error takes precedence
+   * over "no block".
+   */
   #problem: Error | undefined;
   #problemHeight = 0;
 
@@ -133,7 +136,7 @@ class NodeChain {
         const previous = found.at(-1);
         if (block === undefined) continue;
         if (previous !== undefined && previous.hash !== block.hash) return [previous, { ...block, height }];
-        // An empty height can be answered with the previous block, but the head is not empty.
+        // A node may return the previous block for an empty height, but a head is never empty.
         if (previous !== undefined && heads.has(previous.height))
           throw new Error(`heights ${height} and ${previous.height} both give ${block.hash}`);
         found.push({ ...block, height });

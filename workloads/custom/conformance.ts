@@ -15,15 +15,15 @@ import { roleLimitMs } from "./role.ts";
 import { type AskOnce, compileAskOnce } from "./single-request.ts";
 import { leaderIn } from "./trial-requests.ts";
 
-/** A member that was just started gets this long, even if the experiment's timeout is shorter. */
+/** The minimum request timeout. A member that has just started may need longer than the experiment's timeout. */
 const leastLimitMs = 5_000;
 const mostProblemLength = 500;
 const parametersSchema = clientSchema.extend({ timeoutMs: z.number().default(0) });
 
-/** An operation as it is tried: returns what it has read, and throws an Error that says why it failed. */
+/** Sends an operation once and returns the value read, if any. Throws an Error if the operation fails. */
 type Try = (key: string, value?: string) => Promise<string | null | undefined>;
 
-/** Holds a member against what an experiment says of it: each operation is tried, and has to do what it promises. */
+/** Checks that a member behaves as the experiment describes, by sending each operation and verifying its effect. */
 export const checkServer: CheckServer = async (address, progress, parameters) => {
   if (parameters === undefined) {
     const rule = "a custom network is described by its experiment.";
@@ -49,7 +49,7 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
     attempt: compileTry(operation, withLimit(operation, limitMs), endpoint),
   }));
   const readers = tries.filter(({ operation }) => operation.reads !== undefined);
-  /** Has every read find a value. */
+  /** Asserts that every read operation returns `value` for `key`. */
   const expectRead = async (key: string, value: string | null): Promise<void> => {
     for (const { name, attempt } of readers) {
       const found = await attempt(key);

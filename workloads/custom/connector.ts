@@ -31,10 +31,10 @@ const readBackLimitMs = 5_000;
 const parametersSchema = clientSchema.extend({
   keys: z.int().min(1),
   valueSize: plannedValueSizes,
-  distribution: keyDistribution, // absent in specs of older versions
+  distribution: keyDistribution, // Specs from older versions lack this field.
 });
 
-/** Connects one worker to members that the experiment describes. */
+/** Connects one worker to a custom network, using the operations that the experiment describes. */
 export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promise<Connector> {
   const parameters = parametersSchema.parse(spec.parameters);
   if (worker === 0) await prepareNetwork(parameters, spec.endpoints[0]);
@@ -52,7 +52,10 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     return guarded.forWrite(writes ? written.forWrite(key, context) : written.forDelete(key, context), context);
   };
   const groups = new Map<string, Members>();
-  /** The members at one port; those that are asked for the latest value are asked whether they are ready or not. */
+  /**
+   * Returns the shared member pool for a port and health probe path. Linearizable reads probe `/`, so they also reach
+   * unready members.
+   */
   const membersAt = (port: number | undefined, probe: string): Members => {
     const id = `${port} ${probe}`;
     const members =
@@ -77,7 +80,8 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     const meaningOf = compileMeaning(operation);
     return [name, new CompiledOperation(operation, meaningOf, askFor(operation, meaningOf))] as const;
   });
-  // A read that may be old is repeated until it shows the write, so it will do where there is no other.
+  // Prefer a linearizable read. A possibly stale read also works, because read-back repeats it until it shows the
+  // write.
   const [, reader] =
     compiled.find(([name]) => isJudged(operations[name])) ??
     compiled.find(([name]) => operations[name]?.reads !== undefined) ??
@@ -100,17 +104,17 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   };
 }
 
-/** True for reads that are promised the latest value. */
+/** Returns whether an operation is a read that must return the latest value. */
 const isJudged = (operation: Operation | undefined): boolean =>
   operation?.reads !== undefined && operation.mayBeStale === undefined;
 
-/** The answer to an operation, whatever language it was asked in. */
+/** The result of sending an operation, over HTTP or through a user-defined connector. */
 interface Reply {
   readonly attempt: Attempt;
-  /** Ordinal of the member that was asked last. */
+  /** The ordinal of the last member tried. */
   readonly endpoint: number;
   readonly attempts: number;
-  /** An attempt before the last may still take effect. */
+  /** Whether an attempt before the last one may still take effect. */
   readonly lingering: boolean;
   /** See `Asked.earlier`. */
   readonly earlier?: Answer | undefined;
@@ -120,11 +124,14 @@ type MeaningOf = (answer: Answer) => Meaning;
 
 type Ask = (values: { readonly key: string; readonly value: string }, context: AskContext) => Promise<Reply>;
 interface AskContext extends Pick<OperationContext, "remainingMs">, Partial<Pick<OperationContext, "headers">> {
-  /** Ordinal of the only member to be asked; absent: whichever can serve. */
+  /** The ordinal of the only member to try. By default, any member may serve the request. */
   readonly member?: number;
 }
 
-/** By HTTP's rules a POST and a PATCH may do more when they come again, unless the experiment says what they do. */
+/**
+ * Returns a sender that uses HTTP. POST and PATCH are not idempotent, so they are resent only if the experiment
+ * describes their effect or sets `resendAfter`.
+ */
 function overHttp(operation: Operation, meaningOf: MeaningOf, members: Members): Ask {
   const makeRequest = compileRequest(operation);
   const { writes, deletes, reads, post, patch, resendAfter, transaction } = operation;
@@ -151,7 +158,9 @@ function overHttp(operation: Operation, meaningOf: MeaningOf, members: Members):
   };
 }
 
-/** Members are called in turn; the next one, too, where one cannot be connected to. */
+/**
+ * Returns a sender that calls a user-defined connector round-robin, and tries the next member if a connection fails.
+ */
 function byCall(name: string, members: readonly CalledMember[], first: number): Ask {
   let turn = first;
   return async (values, { remainingMs, member: only }) => {
@@ -190,12 +199,15 @@ class CompiledOperation {
     }
     const { attempt, attempts, lingering } = reply;
     const refused = attempts === 0 || (attempts === 1 && attempt.kind === "failure" && !attempt.sent);
-    // A member that answers with an error may have done it all the same: nobody here knows its rules.
+    // A write that got an error response may still have taken effect, because the system's semantics are unknown.
     const write = { ...chosen, value: writes ? value : null, lingering, ...(refused && { refused }) };
     return { ...outcome, write };
   }
 
-  /** An acknowledged transaction without an id could not be looked up, so its operation fails. */
+  /**
+   * Adds the transaction ID to an outcome. An acknowledged transaction without an ID cannot be looked up, so its
+   * operation fails.
+   */
   #withTransaction(outcome: Outcome, values: Parameters<Ask>[0], { attempt }: Reply): Outcome {
     if (this.#transactionOf === undefined) return outcome;
     try {

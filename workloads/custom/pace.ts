@@ -1,10 +1,16 @@
-/** Half the time after which a request is resent, so that an operation near that time does not count as quick. */
+/** The latency below which a response counts as quick. It is half the resend delay, which leaves a safety margin. */
 const quickMs = 500;
-/** Both must be reached: a blockchain answers many writes quickly at the end of each block, but not for a whole second. */
+/**
+ * The minimum count and time span of consecutive quick responses. Both are needed, because a blockchain acknowledges
+ * many writes quickly at the end of each block, but not for a full second.
+ */
 const leastAnswers = 10;
 const leastSpanMs = 1_000;
 
-/** Learns from its successes whether an operation is normally quick. Only then does a long wait indicate a stuck member. */
+/**
+ * Learns from successful responses whether an operation is normally quick. Only then does a long wait indicate a stuck
+ * member.
+ */
 export class Pace {
   #answers = 0;
   #firstMs = 0;

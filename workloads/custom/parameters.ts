@@ -2,7 +2,7 @@ import { z } from "zod";
 import { chainRequests } from "../../schema/systems/custom-chain.ts";
 import { plannedOperationSchema, prepareSchema, roleSchema } from "../../schema/systems/custom-requests.ts";
 
-/** Parameters of a run that describe the network: `client` in schema/systems/custom.ts. */
+/** The run parameters that describe a custom network's API. See `client` in schema/systems/custom.ts. */
 export const clientSchema = z.object({
   operations: z.record(z.string(), plannedOperationSchema),
   ports: z.record(z.string(), z.int()),

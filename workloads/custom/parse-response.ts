@@ -6,7 +6,7 @@ import { type Answer, jsonOf } from "../core/exchange.ts";
 import { errorMessageOf } from "../core/failures.ts";
 import { rpcCallsIn, rpcErrorIn, rpcResponsesIn } from "./rpc-errors.ts";
 
-/** An answer as expressions see it; its JSON is parsed once, and only if an expression uses it. */
+/** Returns the expression variables for a response. The JSON body is parsed once, and only if an expression uses it. */
 export function variablesOf({ status, body }: Answer): Variables {
   let parsed: { readonly json: unknown } | undefined;
   return {
@@ -19,7 +19,9 @@ export function variablesOf({ status, body }: Answer): Variables {
   };
 }
 
-/** An expression over the variables of an answer. It throws an Error if the answer has another form than it expects. */
+/**
+ * A compiled expression over the variables of a response. It throws an Error if the response has an unexpected shape.
+ */
 export type Reading<Value> = (answer: Variables) => Value;
 
 function compileAs<Value>(
@@ -36,7 +38,8 @@ function compileAs<Value>(
       value = read(answer);
     } catch (error) {
       const [why] = messageOf(error).split("\n");
-      throw new Error(`${JSON.stringify(text)} cannot be found in the answer: ${why}`); // a cause would repeat the reason
+      // No `cause` is set, because it would repeat the reason.
+      throw new Error(`${JSON.stringify(text)} cannot be found in the answer: ${why}`);
     }
     const converted = convert(value);
     if (converted !== undefined) return converted;
@@ -63,38 +66,43 @@ export const compileList = (text: string): Reading<readonly string[]> =>
     value === null ? [] : Array.isArray(value) && value.every((one) => typeof one === "string") ? value : undefined,
   );
 
-/** Compiles the expression for the id of a transaction. Without an answer, it can use only the key and the value. */
+/**
+ * Compiles the expression for a transaction ID. Without a response, the expression can use only the key and the value.
+ */
 export function compileTransaction(text: string): (values: Variables, answer: Answer | undefined) => string {
   const read = compileValue(text, transactionLanguage);
   return (values, answer) => read(Object.assign(answer === undefined ? {} : variablesOf(answer), values));
 }
 
-/** Compiles an expression for the id of a member: a string, an integer of any size, or null for no member. */
+/** Compiles an expression for a member ID: a string, an integer of any size, or null for no member. */
 export const compileId = (text: string): Reading<string | null> =>
   compileAs(text, ["string"], "a string or an integer", (value) => {
     if (value === null || typeof value === "string") return value;
     return typeof value === "bigint" || Number.isSafeInteger(value) ? String(value) : undefined;
   });
 
-/** Why an answer is a failure, as a code and for people. */
+/** Why a response is a failure, as an error code and a human-readable message. */
 interface Refusal {
   readonly code: string;
   readonly problem: string;
-  /** Every member would give this answer. */
+  /** True if every member would return the same response, so a retry is pointless. */
   readonly isFinal?: boolean;
 }
 
-/** The value that an operation has read, null if there is none; or its failure. */
+/** A parsed response: either a success with the value read (null if the key does not exist), or a failure. */
 export type Meaning = { readonly found?: string | null } | Refusal;
 
-/** Compiles how an operation interprets its answers. */
+/** Returns a function that parses the responses to an operation. */
 export function compileMeaning({ ok, absent, reads, json }: Operation): (answer: Answer) => Meaning {
   const isOk = ok === undefined ? undefined : compileCondition(ok);
   const isAbsent = absent === undefined ? undefined : compileCondition(absent);
   const valueIn = reads === undefined ? undefined : compileValue(reads);
   const calls = rpcCallsIn(json);
 
-  /** Without `ok`, an error in the body is a failure, unless `absent` says that it stands for a key without a value. */
+  /**
+   * Returns the RPC error in the body, for operations without `ok`. An error that `absent` matches means a missing key
+   * instead.
+   */
   const rpcRefusal = (variables: Variables): Refusal | undefined => {
     if (calls === 0 && !String(variables.body).includes('"error')) return undefined;
     const error = rpcErrorIn(variables.json);
@@ -128,7 +136,7 @@ export function compileMeaning({ ok, absent, reads, json }: Operation): (answer:
     }
   };
 
-  // The retry decision and the outcome both ask about the same answer.
+  // Cache the last result, because the retry decision and the outcome both parse the same response.
   let last: { readonly answer: Answer; readonly meaning: Meaning } | undefined;
   return (answer) => {
     if (last?.answer !== answer) last = { answer, meaning: interpret(answer) };
@@ -138,6 +146,6 @@ export function compileMeaning({ ok, absent, reads, json }: Operation): (answer:
 
 export const isRedirect = ({ status }: Answer): boolean => [301, 302, 303, 307, 308].includes(status);
 
-/** `status 500`, or `status 307, a redirect to http://member-1/kv/a`. */
+/** Formats a response status, such as `status 500` or `status 307, a redirect to http://member-1/kv/a`. */
 export const statusText = (answer: Answer): string =>
   `status ${answer.status}${isRedirect(answer) ? `, a redirect${answer.location ? ` to ${answer.location}` : ""}` : ""}`;

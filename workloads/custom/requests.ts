@@ -4,7 +4,7 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { methodOf, type Request, requestLanguage } from "../../schema/systems/custom-requests.ts";
 import type { MemberRequest } from "../core/exchange.ts";
 
-/** Makes the requests of an operation; what it sends is a matter of the variables alone. */
+/** Compiles a request template into a pure function that builds the HTTP request from variables. */
 export function compileRequest(request: Request, language = requestLanguage): (variables: Variables) => MemberRequest {
   const compile = (text: string): Template => compileTemplate(text, language);
   const { method, path } = methodOf(request);
@@ -55,14 +55,17 @@ function compileJson(value: unknown, compile: (text: string) => Template): (vari
     : (variables) => Object.fromEntries(parts.map(([key, part]) => [key, part(variables)]));
 }
 
-/** The base URL of a member at another port than its first one. */
+/** Returns a member's base URL with a different port, or with its default port if `port` is undefined. */
 export function atPort({ url }: Endpoint, port: number | undefined): string {
   const changed = new URL(url);
   if (port !== undefined) changed.port = String(port);
   return changed.href;
 }
 
-/** Returns the parts of a request's headers that may be credentials: each whole value, and its last word, as in `Bearer <token>`. */
+/**
+ * Returns the parts of a request's headers that may be credentials: each full value, and its last word, as in `Bearer
+ * <token>`.
+ */
 export const secretHeaderValues = ({ headers }: Request): string[] =>
   Object.entries(headers)
     .filter(([name]) => !/^(accept|content-)/i.test(name))

@@ -1,17 +1,20 @@
 import type { Answer, Bearing } from "../core/exchange.ts";
 import type { Meaning } from "./parse-response.ts";
 
-/** By HTTP's rules the request was not carried out, and somebody else is to be asked: redirects, Misdirected Request, Too Early. */
+/**
+ * Statuses that mean the request was not processed and should go to another server: redirects, Misdirected Request and
+ * Too Early.
+ */
 const refusals = [307, 308, 421, 425];
 /**
- * This member has failed, or sends the client on; it may have done it all the same. Some services answer a POST that they
- * have carried out with 302, and no rule says that 429 comes before any work.
+ * Statuses of a member that failed or redirected, but may still have processed the request. Some services respond to a
+ * successful POST with 302, and HTTP does not guarantee that 429 is sent before any processing.
  */
 const undecided = [301, 302, 408, 429, 500, 502, 503, 504];
 
 /**
- * Whether another member may serve where one did not. Other errors, such as 400, 401, 404, 409 and 412, are about the request
- * itself: all members would give them.
+ * Returns a function that decides whether to retry a response on another member. Unlisted errors, such as 400, 401,
+ * 404, 409 and 412, concern the request itself, so all members would return them.
  */
 export function compileBearing(meaningOf: (answer: Answer) => Meaning): (answer: Answer) => Bearing {
   return (answer) => {
@@ -19,7 +22,7 @@ export function compileBearing(meaningOf: (answer: Answer) => Meaning): (answer:
     const meaning = meaningOf(answer);
     if (!("code" in meaning) || meaning.isFinal) return "final";
     if (refusals.includes(status)) return "refused";
-    // Services with a status of 200 for everything say in the body that they do not lead.
+    // Services that always return 200 report in the body that they are not the leader.
     return status < 300 || undecided.includes(status) ? "undecided" : "final";
   };
 }

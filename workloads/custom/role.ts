@@ -5,10 +5,10 @@ import { clientSchema } from "./parameters.ts";
 import { compileCondition, compileId, variablesOf } from "./parse-response.ts";
 import { type AskOnce, compileAskOnce } from "./single-request.ts";
 
-/** Enough for a member that works; those that hang are as good as gone. */
+/** The timeout of a role query. A healthy member responds in time, and a hung member counts as down. */
 export const roleLimitMs = 500;
 
-/** The last answer of a member: its id, and the id of the leader or whether it leads itself. */
+/** A member's latest role report: its ID, and either the leader's ID or whether the member itself is the leader. */
 interface View {
   readonly pod: string;
   readonly id?: string | null;
@@ -18,10 +18,15 @@ interface View {
 type Client = z.output<typeof clientSchema>;
 type Question = (endpoint: Endpoint) => Promise<View | undefined>;
 
-/** The questions of the experiments whose members are watched, and the last views of each; a conductor has one. */
+/**
+ * The compiled role query and each member's latest report, cached per experiment. A conductor has only one experiment.
+ */
 const questions = new WeakMap<RunSpec["parameters"], { readonly ask: Question; readonly views: Map<string, View> }>();
 
-/** Asks one member who leads, by the request that the experiment has for it; undefined when it does not answer in time. */
+/**
+ * Queries one member for its leader with the experiment's `role` request. Returns undefined if it does not respond in
+ * time.
+ */
 export async function role(
   endpoint: Endpoint,
   _network: readonly Endpoint[],
@@ -46,10 +51,10 @@ export async function role(
 }
 
 /**
- * The pod that a member takes for the leader. Where members tell only whether they lead themselves, that is the one that
- * says so; while two do, nobody knows.
+ * Returns the pod that a member considers the leader. If members report only whether they lead, that is the one member
+ * that claims to. Returns null if no member or several members qualify.
  *
- * @param isReached True for the members that it can reach: a leader that is cut off from the others may go on saying that it leads.
+ * @param isReached Returns whether the member can reach another. A partitioned leader may keep claiming that it leads.
  */
 function leaderOf({ leader }: View, views: readonly View[], isReached: (view: View) => boolean): string | null {
   const leading = views
@@ -71,16 +76,19 @@ function compileQuestion(client: Client): Question {
       const { pod } = endpoint;
       return { pod, ...(id === undefined ? {} : { id: id(answer) }), leader: leader?.(answer) ?? false };
     } catch {
-      return undefined; // it is away, or says nothing that the experiment understands
+      return undefined; // The member is down, or its response does not match the experiment's expressions.
     }
   };
 }
 
-/** The way to ask a member who leads; without a question for that, one that any member answers. */
+/**
+ * Compiles the `role` request. If the experiment has none, it falls back to a request that any live member responds to.
+ */
 function compileAsk(client: Client): AskOnce {
   const { role: question, ready, operations, chain } = client;
   const reads = Object.values(operations).find(({ reads }) => reads !== undefined);
-  const called = [reads, chain?.head].find((request) => request?.call !== undefined); // the members may not speak HTTP
+  // The members may not support HTTP.
+  const called = [reads, chain?.head].find((request) => request?.call !== undefined);
   const asked = question ?? called ?? { get: ready?.get ?? "/", port: ready?.port, headers: {} };
   return compileAskOnce(asked, client, roleLimitMs);
 }

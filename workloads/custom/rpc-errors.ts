@@ -4,7 +4,7 @@ import { errorMessageOf } from "../core/failures.ts";
 export interface RpcError {
   readonly code: "rpc_error" | "graphql_error";
   readonly message: string;
-  /** The request is malformed or its method is unknown, so every member would refuse it. */
+  /** Whether the request is malformed or its method is unknown, so that every member would reject it. */
   readonly isInvalidRequest: boolean;
 }
 
@@ -12,15 +12,15 @@ export interface RpcError {
 const invalidRequestCodes: readonly unknown[] = [-32700, -32600, -32601];
 const graphqlFields = ["data", "errors", "extensions"];
 
-/** The messages of a batch, or the only message. */
+/** Returns the messages of a batch, or a single message, as an array of objects. */
 const objectsIn = (json: unknown): Readonly<Record<string, unknown>>[] =>
   [json].flat().filter((one): one is Record<string, unknown> => typeof one === "object" && one !== null);
 
-/** Returns the first error in a JSON-RPC or GraphQL answer, or in a batch of them. */
+/** Returns the first error in a JSON-RPC or GraphQL response, or in a batch of responses. */
 export function rpcErrorIn(json: unknown): RpcError | undefined {
   for (const answer of objectsIn(json)) {
     const { error, errors } = answer;
-    // JSON-RPC 1.0 has no `jsonrpc` field; its answers have a `result` of null next to the error.
+    // JSON-RPC 1.0 has no `jsonrpc` field. Its error responses have a null `result`.
     if (error && ("jsonrpc" in answer || ("id" in answer && answer.result === null))) {
       const { code } = objectsIn(error)[0] ?? {};
       const message = `JSON-RPC error${code === undefined ? "" : ` ${code}`}: ${errorMessageOf(error)}`;
@@ -34,10 +34,10 @@ export function rpcErrorIn(json: unknown): RpcError | undefined {
   return undefined;
 }
 
-/** Counts the JSON-RPC calls in a request that must be answered; notifications have no id. */
+/** Counts the JSON-RPC calls in a request that require a response. Notifications have no ID and require none. */
 export const rpcCallsIn = (json: unknown): number =>
   objectsIn(json).filter((call) => "jsonrpc" in call && "method" in call && call.id != null).length;
 
-/** Counts the JSON-RPC responses in an answer. */
+/** Counts the JSON-RPC responses in a response body. */
 export const rpcResponsesIn = (json: unknown): number =>
   objectsIn(json).filter((response) => "result" in response || "jsonrpc" in response).length;

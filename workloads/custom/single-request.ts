@@ -11,7 +11,10 @@ import type { clientSchema } from "./parameters.ts";
 import { atPort, compileRequest } from "./requests.ts";
 import { CalledMember, loadOwnConnector } from "./user-connector.ts";
 
-/** Asks a member once, in the network's own language. It throws an Error when there is no answer within its time. */
+/**
+ * Sends one request to a member, over HTTP or through a user-defined connector. Throws an Error if there is no response
+ * in time.
+ */
 export type AskOnce = (endpoint: Endpoint, values: Omit<CustomRequest, "signal">) => Promise<Answer>;
 
 /** Compiles a request that is sent to one member once, outside the load. */
@@ -35,7 +38,7 @@ export function compileAskOnce(
   const dispatcher = new Agent({ connections: 4, pipelining: 1, connect: connectWithin(limitMs) });
   return async (endpoint, values) => {
     const { method, path, headers = {}, body } = makeRequest({ ...values, height: BigInt(values.height ?? 0) });
-    // AbortSignal.timeout would create an error for every request, also after its answer.
+    // `AbortSignal.timeout` would create an error for every request, even after its response has arrived.
     const late = new AbortController();
     const timer = setTimeout(
       () => late.abort(new DOMException(`no answer within ${limitMs} ms`, "TimeoutError")),

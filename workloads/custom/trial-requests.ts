@@ -7,10 +7,13 @@ import { compileCondition, compileId, compileMeaning, variablesOf } from "./pars
 import { compileRequest } from "./requests.ts";
 import { compileBearing } from "./retry-decision.ts";
 
-/** The only key that trials write. */
+/** The only key and value that trial requests write. */
 const values = { key: "orrery-doctor", value: "tried" };
 
-/** Each request of an experiment once, writes before reads. Functions of a connector are not among them. */
+/**
+ * Returns one trial for each HTTP request of an experiment, writes before reads. Calls to a user-defined connector are
+ * skipped.
+ */
 export function trials(parameters: unknown): Trial[] {
   const { operations, role, ports } = clientSchema.parse(parameters);
   const trial = (name: string, asked: Request, meaning: Trial["meaning"], bearing?: MemberRequest["bearing"]) => {
@@ -28,7 +31,10 @@ export function trials(parameters: unknown): Trial[] {
   ];
 }
 
-/** Describes the answer to the request for the role, and throws an Error if its expressions do not fit the answer. */
+/**
+ * Returns a function that describes the response to the `role` request. The function throws if the expressions do not
+ * match it.
+ */
 export function leaderIn({ id, leader }: RoleQuestion): Trial["meaning"] {
   if (id === undefined) {
     const leads = compileCondition(leader);

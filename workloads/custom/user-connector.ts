@@ -14,14 +14,14 @@ import type {
 } from "../../schema/systems/custom-connector.ts";
 import type { Answer, Attempt } from "../core/exchange.ts";
 
-const connectLimitMs = 2_000; // as for HTTP
+const connectLimitMs = 2_000; // The same timeout as for HTTP connections.
 
 const modules = new Map<string, Promise<CustomConnector>>();
 
 /**
- * Loads a module from its text.
+ * Loads a user-defined connector module from its source code.
  *
- * @throws Error when it cannot be loaded or exports no `connect`
+ * @throws Error if the module cannot be loaded or does not export `connect`
  */
 export function loadOwnConnector(text: string): Promise<CustomConnector> {
   const known = modules.get(text) ?? load(text);
@@ -31,14 +31,15 @@ export function loadOwnConnector(text: string): Promise<CustomConnector> {
 
 async function load(text: string): Promise<CustomConnector> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-connector-"));
-  const file = join(folder, "connector.mjs"); // with a data URL, each line of an error's stack would have the whole text
+  // Use a file, because with a data URL each stack trace line would contain the entire source.
+  const file = join(folder, "connector.mjs");
   await writeFile(file, withoutTypes(text));
   const loaded = await import(pathToFileURL(file).href).finally(() => rm(folder, { recursive: true }));
   if (typeof loaded.connect !== "function") throw new Error("network.connector exports no function connect(member)");
   return loaded;
 }
 
-/** Node.js warns of this function on every use, which users can do nothing about. */
+/** Strips TypeScript types. It suppresses the experimental-feature warning from Node.js, which users cannot act on. */
 function withoutTypes(text: string): string {
   const { emitWarning } = process;
   process.emitWarning = () => {};
@@ -49,14 +50,14 @@ function withoutTypes(text: string): string {
   }
 }
 
-/** One member, asked by the functions of a user's module. */
+/** The client for one member that calls the functions of a user-defined connector. */
 export class CalledMember {
   readonly endpoint: Endpoint;
   readonly #connector: CustomConnector;
   readonly #member: CustomMember;
   #client: Promise<CustomClient> | undefined;
 
-  /** @param port Another one than that of its URL */
+  /** @param port A port that overrides the port in the endpoint's URL */
   constructor(endpoint: Endpoint, port: number | undefined, connector: CustomConnector) {
     const { hostname, port: usual } = new URL(endpoint.url);
     this.endpoint = endpoint;
@@ -64,7 +65,10 @@ export class CalledMember {
     this.#member = { host: hostname, port: port ?? Number(usual), ordinal: endpoint.ordinal };
   }
 
-  /** The host of a pod that is gone does not even refuse: without a limit, all calls would wait for it. */
+  /**
+   * Connects with a timeout. The address of a deleted pod does not even refuse connections, so all calls would
+   * otherwise hang.
+   */
   async #connect(): Promise<CustomClient> {
     const connecting = (async () => await this.#connector.connect(this.#member))();
     const late = new AbortController();
@@ -72,7 +76,7 @@ export class CalledMember {
     return await unlessAborted(connecting, late.signal).finally(() => clearTimeout(timer));
   }
 
-  /** Calls a function, and gives it up after so long. */
+  /** Calls a connector function with a timeout. Errors are returned as a failed attempt. */
   async call(name: string, values: Omit<CustomRequest, "signal">, limitMs: number): Promise<Attempt> {
     const signal = AbortSignal.timeout(Math.max(1, Math.round(limitMs)));
     const progress = { sent: false };
@@ -85,10 +89,10 @@ export class CalledMember {
   }
 
   /**
-   * Calls a function once.
+   * Calls a connector function once.
    *
-   * @param progress Is told when the function is called: from then on it may have taken effect
-   * @throws what the function throws, or the signal's reason
+   * @param progress Its `sent` flag is set when the function is called, after which the call may have taken effect
+   * @throws the function's error, or the signal's reason
    */
   async ask(
     name: string,
@@ -110,14 +114,18 @@ export class CalledMember {
       if (found === null) return { kind: "answer", status: 404, body: "" };
       return { kind: "answer", status: 200, body: typeof found === "string" ? found : stringifyExactJson(found ?? "") };
     } catch (error) {
-      // Whatever state it is in, the next call has a new one; others may have made that already.
+      // The client's state is unknown, so the next call reconnects. A concurrent call may have replaced it already.
       if (this.#client === connected) this.#client = undefined;
       throw error;
     }
   }
 }
 
-/** @throws the signal's reason when it aborts first */
+/**
+ * Waits for a promise.
+ *
+ * @throws the signal's reason if the signal aborts first
+ */
 async function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
   const late = new Promise<never>((_, reject) => {
     signal.addEventListener("abort", () => reject(signal.reason), { once: true });
@@ -125,7 +133,10 @@ async function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal)
   return await Promise.race([work, late]);
 }
 
-/** A short word for an error: its code, such as `econnrefused`, or the first word of its message, such as `readonly`. */
+/**
+ * Returns a short code for an error: its `code`, such as `econnrefused`, or the first word of its message, such as
+ * `readonly`.
+ */
 function codeOf(error: unknown): string {
   const said = String((error instanceof Error && "code" in error ? error.code : undefined) ?? messageOf(error));
   return /^\w{1,32}/.exec(said.toLowerCase())?.[0] ?? "failed";

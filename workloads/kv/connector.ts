@@ -19,17 +19,17 @@ import { statusOf } from "./status.ts";
 export { dataFormat, group, resize } from "./group.ts";
 
 const readBackLimitMs = 5_000;
-/** Values on their way at a time, so that an outage does not fill the driver's memory. */
+/** The maximum total size of values in flight, so that an outage does not exhaust the driver's memory. */
 const mostBytesUnderWay = 48 * 2 ** 20;
 
-/** The load parameters of schema/systems/kv.ts as the plan resolves them: sizes in bytes. */
+/** The resolved load parameters from schema/systems/kv.ts. Sizes are in bytes. */
 const parametersSchema = z.strictObject({
   keys: z.int().min(1),
   valueSize: plannedValueSizes,
   distribution: keyDistribution,
 });
 
-/** Connects one worker to a replicated key-value network; every member takes every request. */
+/** Connects one worker to a replicated key-value network, in which every member accepts every request. */
 export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promise<Connector> {
   const parameters = parametersSchema.parse(spec.parameters);
   const members = membersOf(spec, worker, sizeAt(parameters.valueSize, 1));
@@ -45,7 +45,8 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     operations: {
       put: async (context) => {
         const chosen = guarded.forWrite(written.forWrite(keyOf(context), context), context);
-        const body = () => makeValue(context.sequence); // made each time: what waits holds no value in memory
+        // The body is created lazily, so that queued requests hold no value in memory.
+        const body = () => makeValue(context.sequence);
         const asked = await ask(members, { method: "PUT", path: pathOf(chosen.key), body }, context);
         return writeOutcome(chosen, body(), asked);
       },
@@ -59,7 +60,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
         const outcome = outcomeOf(asked);
         return outcome.ok ? { ...outcome, read: { key, value: foundIn(asked.attempt) } } : outcome;
       },
-      /** Reads what one member has, which may be old. */
+      /** Reads one member's local value, which may be stale. */
       get_local: async (context) =>
         outcomeOf(
           await ask(members, { method: "GET", path: `${pathOf(guarded.forRead(keyOf(context)))}?local=true` }, context),
@@ -81,7 +82,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   };
 }
 
-/** The members in turn, beginning with a seeded one. */
+/** Creates the round-robin member pool. The seed determines the first member. */
 function membersOf({ endpoints, seed }: RunSpec, worker: number, valueBytes: number): Members {
   const share = Math.floor(mostBytesUnderWay / endpoints.length / valueBytes);
   const connections = Math.min(128, Math.max(4, share));
@@ -92,7 +93,7 @@ function membersOf({ endpoints, seed }: RunSpec, worker: number, valueBytes: num
 const ask = (members: Members, request: MemberRequest, { headers, remainingMs }: OperationContext): Promise<Asked> =>
   members.ask({ ...request, headers }, remainingMs);
 
-/** @param value Null for a delete. */
+/** @param value The value written, or null for a delete */
 function writeOutcome(chosen: ChosenKey, value: string | null, asked: Asked): Outcome {
   const event = eventOf(asked.attempt);
   return {
@@ -104,7 +105,7 @@ function writeOutcome(chosen: ChosenKey, value: string | null, asked: Asked): Ou
 
 const pathOf = (key: string): string => `/kv/${encodeURIComponent(key)}`;
 
-/** @param mayBeAbsent Status 404 means that the key has no value; for a put it is a failure. */
+/** @param mayBeAbsent Whether 404 counts as a success, meaning that the key has no value. It is false for a put. */
 function outcomeOf({ attempt, member, attempts }: Asked, mayBeAbsent = true): Outcome {
   const endpoint = member.endpoint.ordinal;
   if (attempt.kind === "failure") {
@@ -114,11 +115,11 @@ function outcomeOf({ attempt, member, attempts }: Asked, mayBeAbsent = true): Ou
   return ok ? { ok, endpoint, attempts } : { ok, code: errorCodeOf(attempt), answer: attempt.body, endpoint, attempts };
 }
 
-/** The value in an answer to GET; null where the key was absent. */
+/** Returns the value in a GET response, or null if the key does not exist. */
 const foundIn = (attempt: Attempt): string | null =>
   attempt.kind === "answer" && attempt.status === 200 ? attempt.body : null;
 
-/** Statuses of writes that were surely not applied; see nodes/kv/README.md. */
+/** The statuses of writes that were certainly not applied. See nodes/kv/README.md. */
 const refusals = [400, 413, 503, 507];
 
 function isRefused({ attempt, attempts, lingering }: Asked): boolean {
@@ -128,7 +129,7 @@ function isRefused({ attempt, attempts, lingering }: Asked): boolean {
 
 const writtenSchema = z.object({ index: z.int() });
 
-/** An acknowledged write is known by its place in the log, which is the same at every member. */
+/** Returns the event ID of an acknowledged write: its log index, which is the same on every member. */
 function eventOf(attempt: Attempt): string | undefined {
   if (attempt.kind !== "answer" || attempt.status !== 200) {
     return undefined;
@@ -138,12 +139,12 @@ function eventOf(attempt: Attempt): string | undefined {
 
 const errorSchema = z.object({ code: z.string().regex(/^[a-z][a-z0-9_]{0,31}$/) });
 
-/** The member's own word for it where it gives one, else the HTTP status. */
+/** Returns the error code from the response body, or a code based on the HTTP status if the body has none. */
 function errorCodeOf({ status, body }: Answer): string {
   try {
     return errorSchema.parse(JSON.parse(body)).code;
   } catch {
-    return `http_${status}`; // an answer in another form is told by its status
+    return `http_${status}`; // The body has an unexpected format.
   }
 }
 
@@ -153,11 +154,14 @@ const statusSchema = z.object({
   members: z.array(z.int()),
 });
 
-/** Enough for a member that works; those that hang are as good as gone. */
+/** The timeout of a role query. A healthy member responds in time, and a hung member counts as down. */
 const limitMs = 250;
 const prompt = { limitMs, dispatcher: new Agent({ connections: 4, pipelining: 1, connect: connectWithin(limitMs) }) };
 
-/** A member of the group that answers `GET /status` within 250 ms, with the pod it takes for its leader. */
+/**
+ * Returns a member's role and leader from `GET /status`. Returns undefined if it does not respond within 250 ms or has
+ * left the group.
+ */
 export async function role(endpoint: Endpoint): Promise<Member | undefined> {
   const { pod, ordinal } = endpoint;
   const status = await statusOf(endpoint, statusSchema, prompt);
@@ -166,7 +170,10 @@ export async function role(endpoint: Endpoint): Promise<Member | undefined> {
   return { pod, ordinal, role, members: members.length, leader: leader === null ? null : podOfPid(endpoint, leader) };
 }
 
-/** A member's pid is its ordinal and one; pods of one group differ in their ordinal only. */
+/**
+ * Returns the pod name for a member's pid, which is its ordinal plus 1. The pod names of a group differ only in the
+ * ordinal.
+ */
 function podOfPid({ pod, ordinal }: Endpoint, pid: number): string {
   return `${pod.slice(0, pod.length - String(ordinal).length)}${pid - 1}`;
 }

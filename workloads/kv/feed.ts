@@ -3,28 +3,28 @@ import { z } from "zod";
 import type { FeedDelivery, MemberFeed } from "../core/connector.ts";
 import { connectMember } from "../core/http-connection.ts";
 
-/** A member says something every second; one that is silent for this long is as good as gone. */
+/** A member sends a line every second. It is considered down if it is silent for this long. */
 const silenceMs = 5_000;
 
-/** One line of `GET /feed`, see nodes/kv/src/feed.rs. */
+/** One line of `GET /feed`. See nodes/kv/src/feed.rs. */
 const lineSchema = z.object({
-  /** A change. */
+  /** The log index of a change. */
   index: z.int().optional(),
-  /** By the member's clock, µs since 1970. */
+  /** When the change was applied, in µs since the Unix epoch on the member's clock. */
   at: z.int().optional(),
-  /** Every change up to here is in the member's state. */
+  /** The index up to which all changes are included in the member's state. */
   state: z.int().optional(),
-  /** Progress of the member. */
+  /** The last index that the member has applied. */
   applied: z.int().optional(),
   end: z.string().optional(),
   error: z.string().optional(),
 });
 
 /**
- * Follows one stream of a member's feed, of the changes to keys that begin with `prefix`. Nothing is ever missed: a
- * stream begins with the place up to which everything shows at the member.
+ * Reads one stream of a member's feed of changes to keys that start with `prefix`. No change is missed, because each
+ * stream starts with the index up to which all changes are visible on the member.
  *
- * @throws Error when the stream cannot be had, breaks off, or is not as agreed.
+ * @throws Error if the stream cannot be opened, is interrupted or is malformed
  */
 export async function followFeed(feed: MemberFeed, prefix: string, signal: AbortSignal): Promise<void> {
   const client = new Client(feed.endpoint.url, {
@@ -52,9 +52,9 @@ export async function followFeed(feed: MemberFeed, prefix: string, signal: Abort
 class LineReader {
   readonly #decoder = new TextDecoder();
   #rest = "";
-  /** Changes up to here happened before the stream was opened. */
+  /** The index up to which changes predate this stream. */
   #replayedTo: number | undefined;
-  /** Reason why the member ended the stream. */
+  /** The reason why the member ended the stream. */
   end: string | undefined;
 
   read(chunk: Uint8Array, delivery: FeedDelivery): void {

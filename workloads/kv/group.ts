@@ -15,11 +15,11 @@ const statusSchema = z.object({
 const refusalSchema = z.object({ error: z.string(), code: z.string() });
 
 const limitMs = 1_000;
-/** A member answers a change once it is in the log, for which it waits at most five seconds. */
+/** A member responds to a membership change once it is in the log, and waits at most five seconds for that. */
 const changeLimitMs = 7_000;
 const dispatcher = new Agent({ connections: 2, connect: connectWithin(limitMs) });
 
-/** The newest configuration that any member knows of, from its leader if that one answers. */
+/** Returns the newest membership configuration that any member knows, preferring the leader's report. */
 export async function group(network: readonly Endpoint[]): Promise<Group | undefined> {
   const asked = network.map((endpoint) => statusOf(endpoint, statusSchema, { dispatcher, limitMs }));
   const answers = (await Promise.all(asked)).filter((status) => status !== undefined);
@@ -37,7 +37,10 @@ export async function group(network: readonly Endpoint[]): Promise<Group | undef
   };
 }
 
-/** Members of the first version, which do not tell who the members are, have format 1; see FORMAT in nodes/kv/src/store. */
+/**
+ * Returns a member's data format version. The first release, which reports no `members`, has format 1. See FORMAT in
+ * nodes/kv/src/store.
+ */
 export async function dataFormat(endpoint: Endpoint): Promise<number | undefined> {
   const status = await statusOf(endpoint, statusSchema.pick({ role: true, members: true }).partial({ members: true }), {
     dispatcher,
@@ -46,7 +49,7 @@ export async function dataFormat(endpoint: Endpoint): Promise<number | undefined
   return status && (status.members === undefined ? 1 : 3);
 }
 
-/** Asks one member after the other until one takes the change. */
+/** Requests a membership change from each member in turn until one accepts it. */
 export async function resize(network: readonly Endpoint[], replicas: number): Promise<void> {
   let reason = "no member answers";
   for (const endpoint of network) {
@@ -58,7 +61,7 @@ export async function resize(network: readonly Endpoint[], replicas: number): Pr
   throw new Error(reason);
 }
 
-/** @returns why the member refuses; undefined when it does not */
+/** Sends a request to `/reconfigure`. Returns the member's error, or undefined if it accepts the request. */
 async function change(
   endpoint: Endpoint,
   method: "POST" | "DELETE",

@@ -2,7 +2,7 @@ import { type Dispatcher, request } from "undici";
 import type { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
 
-/** Asks a member for its status; undefined when it does not tell it in time, for whatever reason. */
+/** Fetches a member's status. Returns undefined on a timeout or any other error. */
 export async function statusOf<Status>(
   { url }: Endpoint,
   schema: z.ZodType<Status>,

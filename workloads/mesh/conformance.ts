@@ -7,7 +7,7 @@ import { type CheckServer, checkRules } from "../core/conformance.ts";
 import { jsonOf } from "../core/exchange.ts";
 
 const requestLimitMs = 10_000;
-/** Time for a plan to be carried out, beyond its own length, and for writes to come from one peer to another. */
+/** The time allowed after a plan's end for the peer to finish and for writes to propagate between peers. */
 const patienceMs = 20_000;
 const intervalMs = 200;
 const turns = 10;
@@ -33,7 +33,11 @@ class Peer {
     return { status: answer.status, text: await answer.text() };
   }
 
-  /** @throws Error naming another status than the one that is right */
+  /**
+   * Sends a request and returns the response body.
+   *
+   * @throws Error if the status is not 2xx
+   */
   async good(method: string, path: string, body?: string, type?: string): Promise<string> {
     const { status, text } = await this.ask(method, path, body, type);
     if (status < 200 || status > 299)
@@ -49,7 +53,7 @@ class Peer {
   }
 }
 
-/** Has the peer carry out a short plan, and returns what it reports once that is as it should be, or the time is over. */
+/** Runs a short write plan on the peer. Returns the peer's report once `isDone` accepts it or the timeout passes. */
 async function carryOut(peer: Peer, isDone: (report: Report) => boolean): Promise<Report> {
   const startAtMs = Date.now() + 500;
   const untilMs = startAtMs + turns * intervalMs;
@@ -110,9 +114,9 @@ const rules: Readonly<Record<string, (peer: Peer) => Promise<void>>> = {
 };
 
 /**
- * Holds a peer of a mesh against the HTTP interface that drivers use, see nodes/mesh/README.md. It writes a few entries and
- * has the whole mesh carry out two short plans.
+ * Checks a mesh peer against the HTTP API that drivers use (see nodes/mesh/README.md). It writes a few entries and runs
+ * two short write plans on the entire mesh.
  *
- * @param url Base URL of a peer that has another one beside it, e.g. `http://localhost:8080`
+ * @param url The base URL of a peer that has at least one neighbor, such as `http://localhost:8080`
  */
 export const checkServer: CheckServer = (url, progress) => checkRules(rules, new Peer(url), progress);

@@ -12,27 +12,32 @@ import { jsonOf, type MemberRequest } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { valueMaker } from "../core/values.ts";
 
-/** The load parameters of schema/systems/mesh.ts as the plan resolves them: ms and bytes. */
+/** The resolved load parameters from schema/systems/mesh.ts, in ms and bytes. */
 const parametersSchema = z.strictObject({
   interval: z.number().positive(),
   valueSize: z.int().min(1),
   entries: z.int().min(0),
 });
 
-/** Time for a plan to come to all peers, and for all peers to tell what they measured. */
+/** The timeouts for a plan to reach all peers, and for all peers to report their measurements. */
 const agreeLimitMs = 45_000;
 const reportLimitMs = 45_000;
-/** The plan starts this long after it was made known, and later where peers take longer to have it. */
+/**
+ * The initial delay between sending the plan and its start. It doubles if the peers need longer to receive the plan.
+ */
 const firstLeadMs = 2_000;
-/** Longest time between the plan's start and the end of the load, beside the load's own length: workers still meet. */
+/**
+ * The time added to the plan's duration, because the workers still have to join the start barrier after the plan
+ * starts.
+ */
 const meetingMs = 300_000;
 const mostReportsAtOnce = 200;
 const pauseMs = 100;
 const requestLimitMs = 5_000;
-/** Size of the values that operations write, whatever the plan's are. */
+/** The size of the values that operations write, regardless of the plan's value size. */
 const probeBytes = 24;
 
-/** `PUT /plan` of a peer, see nodes/mesh/README.md. */
+/** The write schedule that is sent to a peer with `PUT /plan`. See nodes/mesh/README.md. */
 interface Plan {
   readonly id: string;
   readonly startAtMs: number;
@@ -44,13 +49,14 @@ interface Plan {
 }
 
 /**
- * Peers write by a plan that the first worker gives them, and measure themselves how that spreads. The operations go to
- * one peer after the other, each to its own copy of the document: whether it can be used.
+ * Connects one worker to a mesh. The peers write according to a plan that the first worker sends, and measure the
+ * propagation themselves. The driver's operations go to the peers round-robin and check that each peer's copy of the
+ * document is usable.
  */
 export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promise<Connector> {
   const { interval, valueSize, entries } = parametersSchema.parse(spec.parameters);
   const peers = spec.endpoints.map((endpoint) => new MemberClient(endpoint, { probe: "/readyz", connections: 4 }));
-  // These peers are down when the load begins, and get the plan with the document.
+  // These peers are down when the load starts, and receive the plan when they sync the document.
   const late = spec.faults.flatMap((fault) =>
     fault.kind === "start" && "ordinals" in fault.target ? fault.target.ordinals : [],
   );
@@ -71,12 +77,15 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     const attempt = peer.problem ?? (await peer.attempt({ headers, ...request }, remainingMs()));
     const endpoint = peer.endpoint.ordinal;
     if (attempt.kind === "failure") return failure(attempt.code, endpoint);
-    const ok = attempt.status < 300 || (attempt.status === 404 && request.method === "GET"); // absent is an answer
+    // A missing key is a valid read result.
+    const ok = attempt.status < 300 || (attempt.status === 404 && request.method === "GET");
     return ok
       ? { ok, endpoint, attempts: 1 }
       : { ...failure(`http_${attempt.status}`, endpoint), answer: attempt.body };
   };
-  /** Each key is written at one peer only: of two peers that write at a time, the document keeps either value. */
+  /**
+   * Writes each key on one peer only, because after concurrent writes on two peers the document may keep either value.
+   */
   const write = async (context: OperationContext): Promise<Outcome> => {
     const peer = next();
     const { key, ...chosen } = written.forWrite(keyAt(peer), context);
@@ -146,9 +155,9 @@ const pathOf = (key: string): string => `/entries/${encodeURIComponent(key)}`;
 const failure = (code: string, endpoint: number): Outcome => ({ ok: false, code, endpoint, attempts: 1 });
 
 /**
- * Gives the plan to one peer, from which all others get it, and waits until they have.
+ * Sends the plan to one peer and waits until it has propagated to all peers.
  *
- * @throws Error naming the peers that do not have it in time.
+ * @throws Error naming the peers that do not have the plan in time
  */
 async function agree(
   peers: readonly MemberClient[],
@@ -174,7 +183,7 @@ async function agree(
   }
 }
 
-/** Gives a plan to the first peer that takes it; returns the reason of the last one when none does. */
+/** Sends a plan to the first peer that accepts it. Returns the last error if no peer accepts it. */
 async function tellAny(peers: readonly MemberClient[], body: string): Promise<string | undefined> {
   const headers = { "content-type": "application/json" };
   let reason = "";
@@ -187,7 +196,7 @@ async function tellAny(peers: readonly MemberClient[], body: string): Promise<st
   return reason;
 }
 
-/** The reports of all peers by ordinal; peers that do not answer in time are left out. */
+/** Fetches the reports of all peers, by ordinal. Peers that do not respond in time are omitted. */
 async function collect(peers: readonly MemberClient[], limit: AbortSignal): Promise<ReadonlyMap<number, Report>> {
   const reports = new Map<number, Report>();
   const writers = new Set(followedWriters(peers).map(({ endpoint }) => endpoint.pod));
@@ -207,7 +216,8 @@ async function collect(peers: readonly MemberClient[], limit: AbortSignal): Prom
     }
     log("warn", "a peer does not tell what it measured", { peer: peer.endpoint.pod });
   };
-  // A custom peer can ignore the query and report every writer, so a large network must not deliver all reports at once.
+  // Limit the concurrency, because a custom peer may ignore the query and return a large report that covers every
+  // writer.
   const left = peers.values();
   const work = async (): Promise<void> => {
     for (const peer of left) await askUntilItAnswers(peer);
@@ -216,13 +226,13 @@ async function collect(peers: readonly MemberClient[], limit: AbortSignal): Prom
   return reports;
 }
 
-/** Undefined when there is no answer, or none with content. */
+/** Sends a GET request and returns the parsed body, or undefined unless the peer responds with 200. */
 async function get(peer: MemberClient, path: string): Promise<unknown> {
   const attempt = await peer.attempt({ method: "GET", path }, requestLimitMs);
   return attempt.kind === "answer" && attempt.status === 200 ? jsonOf(attempt.body) : undefined;
 }
 
-/** An entry in one peer's copy. */
+/** Reads an entry from one peer's copy of the document. */
 async function readBackAt(peers: readonly MemberClient[], key: string, member: number): Promise<string | null> {
   const peer = peers.find(({ endpoint }) => endpoint.ordinal === member);
   if (peer === undefined) throw new RangeError(`there is no peer ${member}`);
@@ -233,10 +243,10 @@ async function readBackAt(peers: readonly MemberClient[], key: string, member: n
   throw new Error(`${peer.endpoint.pod} answers ${attempt.status}`);
 }
 
-/** Enough for one of a hundred peers that share two cores; those that hang are as good as gone. */
+/** The timeout of a role query. It is enough for a hundred peers that share two cores. A hung peer counts as down. */
 const roleLimitMs = 1_000;
 
-/** A peer that answers within a second. */
+/** Returns the role `peer` if the member responds within a second, and otherwise undefined. */
 export async function role({ url, pod, ordinal }: Endpoint): Promise<Member | undefined> {
   return await fetch(new URL("/healthz", url), { signal: AbortSignal.timeout(roleLimitMs) }).then(
     () => ({ pod, ordinal, role: "peer" }),
@@ -246,7 +256,7 @@ export async function role({ url, pod, ordinal }: Endpoint): Promise<Member | un
 
 const moveLimitMs = 10_000;
 
-/** Has a peer change places with another one, and returns its new neighbours. */
+/** Swaps a peer's position with another peer's and returns its new neighbors. */
 export async function rewire({ url, pod }: Endpoint, over: AbortSignal): Promise<readonly string[]> {
   const signal = AbortSignal.any([over, AbortSignal.timeout(moveLimitMs)]);
   const answer = await fetch(new URL("/move", url), { method: "POST", signal });

@@ -1,4 +1,7 @@
-/** The result of the setup command as one archive: a SHA-256 checksum, then `{entries, contents}` in DAG-CBOR, compressed with gzip. */
+/**
+ * Packs and unpacks the output of the setup command. An archive is a SHA-256 checksum followed by `{entries, contents}`
+ * in gzip-compressed DAG-CBOR.
+ */
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
@@ -23,7 +26,7 @@ interface Archive {
 const checksumBytes = 32;
 const checksum = (bytes: Uint8Array): Buffer => createHash("sha256").update(bytes).digest();
 
-/** The first file that has a content. */
+/** The first file found with a given content. */
 interface StoredFile {
   readonly source: string;
   readonly size: number;
@@ -45,7 +48,7 @@ function tooLarge(limit: number, state: string, files: readonly StoredFile[]): E
 /**
  * Packs the shared folder and the members' folders.
  *
- * @returns one part for each Secret; the last parts can be empty
+ * @returns one part for each Secret. The last parts can be empty.
  * @throws Error if the result is empty, too large, or has files that no member would receive
  */
 export function pack(root: string, members: number, twins?: Twins): Buffer[] {
@@ -54,7 +57,7 @@ export function pack(root: string, members: number, twins?: Twins): Buffer[] {
   const files = new Map<string, StoredFile>();
   let bytes = 0;
   const addContent = (source: string, size: number): string => {
-    // A file that exceeds the limit by itself may not fit into memory.
+    // Do not hash a file that exceeds the limit by itself, because it may not fit into memory.
     const key = size > setupLimits.files ? source : checksum(fs.readFileSync(source)).toString("hex");
     if (files.has(key)) return key;
     files.set(key, { source, size });
@@ -117,7 +120,11 @@ function withTwins(entries: Entry<string>[], members: number, { of, share }: Twi
   }, entries);
 }
 
-/** @throws Error if the parts are not those of one archive */
+/**
+ * Verifies and decodes an archive.
+ *
+ * @throws Error if the checksum does not match the parts
+ */
 export function unpack(parts: readonly Buffer[]): Entry[] {
   const archive = Buffer.concat(parts);
   const compressed = archive.subarray(checksumBytes);

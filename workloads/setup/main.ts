@@ -1,6 +1,7 @@
 /**
- * The steps before a member starts; docs/decisions/0027-setup-is-stored-in-secrets.md describes them. `store` runs in the setup
- * Job, and `start` is an init container of the members. The second argument has the settings of the step as JSON.
+ * The steps that run before a member starts. See docs/decisions/0027-setup-is-stored-in-secrets.md. `store` runs in the
+ * setup Job, and `start` runs in an init container of each member. The second argument contains the step's settings as
+ * JSON.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,12 +11,13 @@ import { type StartStep, type StoreStep, setupPath, setupSecrets } from "../../s
 import { extractOnce, pack, unpack } from "./archive.ts";
 import { waitForNames } from "./names.ts";
 
-/** After the first start of the network, another pod may be down, so a restarting pod waits for names only this long. */
+/** A restarting pod waits only this long for DNS names, because other pods may be down once the network has started. */
 const restartWaitMs = 3_000;
 
 async function storeResult({ namespace, members, inputs, twins }: StoreStep): Promise<void> {
   const parts = pack(setupPath, members, twins);
-  const { inCluster } = await import("../conductor/api-server.ts"); // these modules would slow every start of a member
+  // Import lazily, because these modules would slow down every member start.
+  const { inCluster } = await import("../conductor/api-server.ts");
   const { Kubernetes } = await import("../conductor/kubernetes.ts");
   const { store } = await import("./store.ts");
   await store(new Kubernetes(await inCluster(process.env)), namespace, inputs, parts);
@@ -40,7 +42,7 @@ async function start({ services, startedFile, setup }: StartStep): Promise<void>
 }
 
 const [step, settings = ""] = process.argv.slice(2);
-process.on("SIGTERM", () => process.exit(1)); // the first process of a container has no default handler
+process.on("SIGTERM", () => process.exit(1)); // PID 1 of a container has no default signal handlers.
 try {
   await (step === "store" ? storeResult : start)(JSON.parse(settings));
   process.exit(0);

@@ -16,8 +16,8 @@ class Operation {
 }
 
 /**
- * The metrics that Keramik's simulations export, under its names and labels, so that its dashboards and
- * notebook can be kept. The measure phase only; docs/from/keramik.md says what stands for what.
+ * Exports the Goose load test metrics with the names and labels that Keramik's simulations use, so that Keramik's
+ * dashboards and notebook keep working. Only the measure phase counts. See docs/from/keramik.md for the mapping.
  */
 export class GooseView implements LoadObserver {
   readonly #task: TelemetryTask;
@@ -42,7 +42,7 @@ export class GooseView implements LoadObserver {
     this.#operations = new Map(Object.keys(spec.operations).map((name) => [name, new Operation()]));
     this.#peers = new Map(spec.endpoints.map(({ ordinal }) => [ordinal, 0]));
     for (const [name, samplesOf] of Object.entries(this.#metrics())) {
-      // Without a unit: a collector would put it into the name.
+      // No unit is set, because a collector would append it to the metric name.
       meter.createObservableGauge(name).addCallback((result) => {
         for (const [value, labels] of samplesOf()) result.observe(value, { ...this.#labels, ...labels });
       });
@@ -78,7 +78,7 @@ export class GooseView implements LoadObserver {
     }
   }
 
-  /** All metrics by their names, each with its samples at the moment. */
+  /** Returns a function for each metric name that produces the metric's current samples. */
   #metrics(): Readonly<Record<string, () => readonly Sample[]>> {
     const { spec, requests } = this.#task;
     const name = spec.system;
@@ -128,7 +128,7 @@ type Sample = readonly [value: number, labels?: Attributes];
 const labelled = (samples: readonly Sample[], labels: Attributes): Sample[] =>
   samples.map(([value, own]) => [value, { ...labels, ...own }]);
 
-/** In ms; none of an empty histogram. */
+/** Returns the percentiles in ms, or no samples if the histogram is empty. */
 const percentilesOf = (histogram: Histogram): Sample[] =>
   histogram.totalCount === 0
     ? []

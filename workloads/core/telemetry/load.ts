@@ -3,10 +3,10 @@ import type { Connector } from "../connector.ts";
 import type { TelemetryTask } from "./task.ts";
 import type { Telemetry } from "./telemetry.ts";
 
-/** Begins the export; undefined where the run asks for none. */
+/** Starts exporting telemetry. Returns undefined if the run has telemetry disabled. */
 export type BeginTelemetry = (measureUs: number) => Telemetry | undefined;
 
-/** Loads the code for telemetry, and the OpenTelemetry SDK with it, only where the run asks for it. */
+/** Lazily imports the telemetry code and the OpenTelemetry SDK, only if the run has telemetry enabled. */
 export async function loadTelemetry(
   spec: RunSpec,
   { worker, pod, node }: Pick<TelemetryTask, "worker" | "pod" | "node">,

@@ -10,7 +10,10 @@ import type { PhaseName } from "../../../schema/run/spec.ts";
 import type { Completed, LoadObserver } from "../load.ts";
 import type { TelemetryTask } from "./task.ts";
 
-/** Upper bounds in s, each twice the one before, from 0.25 ms: the same as the kv node's, so the two can be laid over. */
+/**
+ * The histogram bucket bounds in seconds, doubling from 0.25 ms. They match the kv node's, so the histograms can be
+ * compared.
+ */
 export const durationBounds = Array.from({ length: 16 }, (_, power) => 0.000_25 * 2 ** power);
 
 const eventLoopResolutionMs = 10;
@@ -22,7 +25,7 @@ interface Counts {
   dropped: number;
 }
 
-/** The driver's own metrics; each has its description. */
+/** Exports the driver's operation and event loop metrics through OpenTelemetry. */
 export class DriverMetrics implements LoadObserver {
   readonly #task: TelemetryTask;
   readonly #counts = new Map<string, Counts>();

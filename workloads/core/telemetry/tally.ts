@@ -7,7 +7,7 @@ interface Exporter<Batch> {
   export(batch: Batch, done: (result: ExportResult) => void): void;
 }
 
-/** Has an exporter tell of every batch whether it was taken: the SDK's processors keep failures to themselves. */
+/** Wraps an exporter to report whether each batch was exported, because the SDK's processors do not expose failures. */
 export function withOutcomes<Batch, E extends Exporter<Batch>>(
   exporter: E & Exporter<Batch>,
   note: (batch: Batch, error?: Error) => void,

@@ -16,27 +16,29 @@ import { withOutcomes } from "./tally.ts";
 import type { TelemetryTask } from "./task.ts";
 import { spanMaker } from "./traces.ts";
 
-/** A batch is lost rather than waited for when the collector takes longer than this; the standard variable, in ms. */
+/** The export timeout, from the standard OpenTelemetry variable. A batch that takes longer is dropped. */
 const exportLimitMs = Number(process.env.OTEL_EXPORTER_OTLP_TIMEOUT ?? 5_000);
-/** The SDK asks for an interval that is no shorter than the limit. */
+/** The SDK requires an export interval that is at least as long as the timeout. */
 const metricsEveryMs = exportLimitMs;
-/** At the end of a run; what is not sent by then is counted as lost. */
+/** The timeout for the final flush. Data that is not sent by then counts as lost. */
 const finishLimitMs = 2 * exportLimitMs;
-/** Small enough that encoding a batch does not hold up the event loop for long. */
+/** The number of spans per batch. It is small so that encoding a batch does not block the event loop for long. */
 const batchSpans = 256;
 const queueSpans = 4_096;
 
-/** OpenTelemetry data of one worker, on its way to a collector. */
+/** Exports one worker's OpenTelemetry data to a collector. */
 export interface Telemetry {
   readonly observer: LoadObserver;
   readonly beginSpan: BeginSpan;
-  /** Sends what is left and says what became of everything; never throws, takes 10 s at most. */
+  /**
+   * Flushes the remaining data and returns the export statistics. It never throws, and takes at most 10 s by default.
+   */
   finish(): Promise<NonNullable<WorkerResult["telemetry"]>>;
 }
 
 /**
- * Begins to export metrics and traces over OTLP/HTTP. Nothing here waits for the collector while the load runs, and a
- * collector that is away changes nothing but the counts that {@link Telemetry.finish} returns.
+ * Starts exporting metrics and traces over OTLP/HTTP. The load never waits for the collector, and an unavailable
+ * collector affects only the counts that {@link Telemetry.finish} returns.
  */
 export function startTelemetry(task: TelemetryTask): Telemetry {
   const result = {

@@ -4,13 +4,13 @@ import type { BeginSpan, Completed } from "../load.ts";
 import { seededRandom } from "../random.ts";
 import type { TelemetryTask } from "./task.ts";
 
-/** Keeps the draws for traces apart from those for operations, keys and gaps. */
+/** The random stream ID that makes trace sampling independent of the choice of operations, keys and gaps. */
 const traceStream = 0x7472;
 
 /**
- * Makes a client span for each sampled operation. Which are sampled depends on seed, worker and place in the schedule, so
- * the same seed traces the same operations. Times are the
- * core's, on the conductor's clock, as in the event log.
+ * Returns a function that starts a client span for each sampled operation. Sampling depends on the seed, the worker and
+ * the position in the schedule, so the same seed traces the same operations. Span times use the conductor's clock, like
+ * the event log.
  */
 export function spanMaker(tracer: Tracer, { spec, worker, measureUs }: TelemetryTask): BeginSpan {
   const { sampleRatio } = spec.telemetry;
