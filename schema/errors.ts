@@ -1,23 +1,23 @@
 import { z } from "zod";
 
-/** A change of a file: new values of fields by their paths; null takes a field out. */
+/** An edit of a file: new field values by path. A null value removes the field. */
 export type Edit = Readonly<Record<string, unknown>>;
 
-/** One thing wrong with something a user wrote. */
+/** One error in user input. */
 export interface Problem {
-  /** Place, `file:line`, as precise as is known; absent for values that came from code. */
+  /** The location as `file:line`, or as much of it as is known. Absent for values that were defined in code. */
   readonly at?: string;
   /** Path inside the document, e.g. `workload.arrival.rate`. */
   readonly path: string;
-  /** The fault, with the value that was found. */
+  /** A description of the error, including the invalid value. */
   readonly rule: string;
-  /** The remedy. */
+  /** A sentence that explains how to fix the error. */
   readonly fix?: string;
-  /** The same as edits of the experiment, of which any one helps; absent where none can be named. */
+  /** The fix as alternative edits of the experiment. Absent if no specific edit is known. */
   readonly edits?: readonly Edit[];
 }
 
-/** One line for a problem: `examples/kv.yaml:9 workload.workers: 0 is less than 1. Write 1 to 100.` */
+/** Formats a problem as one line: `examples/kv.yaml:9 workload.workers: 0 is less than 1. Write 1 to 100.` */
 export function formatProblem(problem: Problem): string {
   const where = [problem.at, problem.path].filter((part) => part !== undefined && part !== "").join(" ");
   const fix = problem.fix === undefined ? "" : ` ${problem.fix}`;
@@ -27,7 +27,7 @@ export function formatProblem(problem: Problem): string {
 /** Omits the middle of a text that quotes a very long input. */
 const shorten = (text: string): string => (text.length > 2_000 ? `${text.slice(0, 200)}…${text.slice(-200)}` : text);
 
-/** A file or option of the user cannot be used; nothing was changed. Lists every problem found. Exit code 3. */
+/** A user's file or option is invalid, and nothing was changed. The error lists every problem found. Exit code 3. */
 export class InputError extends Error {
   readonly problems: readonly Problem[];
   constructor(problems: readonly Problem[]) {
@@ -37,17 +37,17 @@ export class InputError extends Error {
   }
 }
 
-/** An error about a file as a whole, or from a line on. */
+/** Creates an `InputError` for a file or a line, rather than for a specific field. */
 export const refusal = (at: string, rule: string, fix?: string): InputError =>
   new InputError([{ at, path: "", rule, ...(fix === undefined ? {} : { fix }) }]);
 
-/** The machine, cluster or an installed tool is not as needed; nothing was changed. Exit code 3. */
+/** The machine, the cluster or an installed tool does not meet a requirement, and nothing was changed. Exit code 3. */
 export class EnvironmentError extends Error {
   readonly what: string;
   readonly fix: string;
   /**
-   * @param what The state that was found, and why it does not do.
-   * @param fix The remedy, with the exact command where there is one.
+   * @param what The state that was found, and why it is insufficient.
+   * @param fix How to fix it, with the exact command if there is one.
    */
   constructor(what: string, fix: string, options?: ErrorOptions) {
     super(`${what}\n  ${fix}`, options);
@@ -57,7 +57,7 @@ export class EnvironmentError extends Error {
   }
 }
 
-/** Infrastructure failed while a run was under way; state is kept for diagnosis. Exit code 4. */
+/** Infrastructure failed during a run. The state is kept for diagnosis. Exit code 4. */
 export class RunFailure extends Error {
   constructor(message: string, options?: ErrorOptions) {
     super(message, options);
@@ -76,11 +76,11 @@ export const exitCodes = {
   interrupted: 130,
 } as const;
 
-/** Names in a text: three at most, and how many more there are. */
+/** Joins up to three names, followed by the number of remaining names. */
 export const nameSome = (names: readonly string[]): string =>
   names.length <= 3 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;
 
-/** The message of an error and of its causes. */
+/** Returns the message of an error, including the messages of its causes. */
 export function messageOf(error: unknown): string {
   if (error instanceof z.ZodError) return z.prettifyError(error);
   if (!(error instanceof Error)) {

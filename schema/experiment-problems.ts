@@ -16,7 +16,7 @@ import { traitsOf } from "./observe/promql.ts";
 import { placementProblems, withDeclaredZones } from "./placement/declared-zones.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
 
-/** Problems of a well-formed experiment that no single field shows. */
+/** Returns the problems that involve several fields of an experiment that has passed schema validation. */
 export function crossFieldProblems(written: Experiment): Problem[] {
   const system = systemOf(written.network);
   const misplaced = placementProblems(written, system.members(written.network));
@@ -52,7 +52,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
 
 type Fault = Experiment["faults"][number];
 
-/** Refuses what begins or ends when nothing is measured any more. */
+/** Returns a problem if a fault or action starts or ends after the measure phase. */
 function timeProblems(
   { at, for: lasts = 0 }: { readonly at: number; readonly for?: number | undefined },
   path: string,
@@ -71,10 +71,10 @@ function timeProblems(
     : [{ path: `${path}.for`, rule: `the fault ends ${at + lasts} ${after}`, fix }];
 }
 
-/** The plan of a run names each of them, and a ConfigMap holds the plan. */
+/** The maximum number of load peaks. The run plan lists every peak and must fit in a ConfigMap. */
 const mostPeaks = 1_000;
 
-/** Refuses stages that the run would not come to, and more peaks than its plan can hold. */
+/** Returns a problem if the stages outlast the measure phase, or if there are too many peaks for the run plan. */
 function stageProblems({ arrival, phases }: Experiment["workload"]): Finding[] {
   if ("peaks" in arrival && arrival.peaks !== undefined && phases.measure / arrival.peaks.every > mostPeaks) {
     const rule = `the measure phase would have more than ${mostPeaks} peaks.`;
@@ -87,7 +87,7 @@ function stageProblems({ arrival, phases }: Experiment["workload"]): Finding[] {
   return [{ path: "workload.arrival.stages", rule, fix: { "workload.phases.measure": orMore(`${lastsMs / 1000}s`) } }];
 }
 
-/** Refuses faults that would wait for nothing, or for the same event twice. */
+/** Returns a problem if a fault waits for an event that cannot occur, or both waits for an event and repeats. */
 function eventProblems(
   { when, repeat }: Fault,
   index: number,
@@ -112,7 +112,10 @@ function eventProblems(
   );
 }
 
-/** Refuses measurements at all members, and of links between them, where members come and go. */
+/**
+ * Returns a problem for each link setting or link fault if actions change the membership, because links are measured at
+ * all members for the entire run.
+ */
 function measuredMemberProblems({ network, faults, actions }: Experiment): Finding[] {
   const measured = [
     ...(network.links === undefined ? [] : ["network.links"]),
@@ -132,7 +135,7 @@ const membersOf = ({ network }: Experiment, system: AnySystem) => ({
   holders: system.holders(network),
 });
 
-/** Refuses faults that nobody could be hit by, or that would change nothing. */
+/** Returns a problem if a fault would target no member or have no effect. */
 function targetProblems(experiment: Experiment, system: AnySystem, index: number): Finding[] {
   const fault = experiment.faults[index] as Fault;
   const place = `faults[${index}]`;
@@ -178,7 +181,7 @@ function newerSyntaxWarnings({ objectives, faults, observe }: Experiment): Findi
   );
 }
 
-/** Settings that are allowed but probably not meant. */
+/** Returns warnings about settings that are valid but probably unintended. */
 export function experimentWarnings(experiment: Experiment): readonly Problem[] {
   const { network, workload } = experiment;
   const system = systemOf(network);

@@ -14,7 +14,7 @@ import { type AnySystem, type SystemName, systems, withDescribed } from "./syste
 import { durationSchema } from "./units.ts";
 import { arrivalSchema } from "./workload/arrival.ts";
 
-/** Version of the experiment file this program reads. */
+/** The version of the experiment file format that this program reads. */
 export const experimentSchemaVersion = "orrery/v1";
 
 const phasesSchema = z
@@ -43,11 +43,11 @@ function operationsSchema({ operations, followUps }: Pick<AnySystem, "operations
     .meta({ description: "Operations to send, with their relative weights.", examples: [example] });
 }
 
-/** The parts of a system's definition that an experiment's schema is made of. */
+/** The parts of a system definition that are needed to build its experiment schema. */
 type Definition = MeasuredSystem &
   Pick<AnySystem, "roles" | "faults" | "validators"> & { readonly network: z.ZodType; readonly parameters: z.ZodType };
 
-/** The experiment schema of one system: the frame all share, with the system's own sections in it. */
+/** Builds the experiment schema of one system from the shared fields and the system-specific sections. */
 function experimentSchemaOf<D extends Definition>(definition: D, recorded = false) {
   const network: D["network"] = definition.network;
   const parameters: D["parameters"] = definition.parameters;
@@ -161,7 +161,7 @@ export const experimentSchemas = Object.fromEntries(
   Object.entries(systems).map(([name, definition]) => [name, experimentSchemaOf(definition)]),
 ) as unknown as Schemas;
 
-/** Makes the system of a package known. Its experiments can be read from then on. */
+/** Registers the system of an external package, so that its experiments can be parsed. */
 export function addSystem(definition: Definition & { readonly system: string }): void {
   const entry = <Value>(value: Value) => ({ [definition.system]: value });
   Object.assign(systems, entry(definition));
@@ -169,13 +169,13 @@ export function addSystem(definition: Definition & { readonly system: string }):
 }
 
 /**
- * The schema for an experiment as it is written.
+ * Returns the schema that parses an experiment file for the given system.
  *
- * @param recorded It has been run: objectives that earlier versions took are taken.
+ * @param recorded True for the experiment of a past run. Objectives that earlier versions allowed are then accepted.
  */
 export function schemaFor(system: SystemName, network: unknown, recorded: boolean): Schemas[SystemName] {
   const definition = systems[system];
-  const isDescribed = "described" in definition; // each experiment has a schema of its own then
+  const isDescribed = "described" in definition; // The schema then depends on the experiment.
   const known = isDescribed ? undefined : recorded ? recordedSchemas.get(definition) : experimentSchemas[system];
   if (known !== undefined) return known;
   const schema = experimentSchemaOf(withDescribed(definition, network), recorded) as unknown as Schemas[SystemName];
@@ -183,16 +183,16 @@ export function schemaFor(system: SystemName, network: unknown, recorded: boolea
   return schema;
 }
 
-/** Made when the first run of a system is read: making one takes longer than reading a run's experiment. */
+/** The schemas for past runs, built on first use and cached. Building a schema takes longer than parsing with it. */
 const recordedSchemas = new WeakMap<object, Schemas[SystemName]>();
 
-/** An experiment of a package's system, by the type of its definition. */
+/** The experiment type for a system from an external package, derived from the type of its definition. */
 export type ExperimentWith<D extends Definition> = z.output<ReturnType<typeof experimentSchemaOf<D>>>;
 
 type Schemas = { readonly [Name in SystemName]: ReturnType<typeof experimentSchemaOf<(typeof systems)[Name]>> };
 /** An experiment as a user writes it. */
 export type WrittenExperiment = z.input<Schemas[keyof Schemas]>;
-/** An experiment with every default filled in and every quantity a number. */
+/** A parsed experiment, with all defaults filled in and all quantities converted to numbers. */
 export type Experiment = z.output<Schemas[keyof Schemas]>;
-/** The same of one system. */
+/** A parsed experiment of one specific system. */
 export type ExperimentOf<Name extends SystemName> = z.output<Schemas[Name]>;

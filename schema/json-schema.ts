@@ -3,10 +3,10 @@ import { experimentSchemas } from "./experiment.ts";
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** Parts of a file that are there for aliases alone. */
+/** Top-level `x-` keys, which exist only to define YAML anchors. */
 const sharedParts = { "^x-": { description: "Values to reuse through aliases (*name) and merge keys (<<: *name)." } };
 
-/** JSON Schema (2020-12) of the experiment file as it is written, for editors: one alternative per system. */
+/** Returns the JSON Schema (2020-12) of the experiment file for editors, with one alternative per system. */
 export function experimentJsonSchema(): JsonSchema {
   const systems = Object.values(experimentSchemas).map((schema) => {
     const { $schema: _, ...system } = writtenJsonSchema(schema);
@@ -16,10 +16,13 @@ export function experimentJsonSchema(): JsonSchema {
   return { title: "Orrery experiment", $schema, ...withDefinitions({ anyOf: systems }) };
 }
 
-/** Keywords whose values are schemas, or lists or mappings of them; all other keys around a schema are fields. */
+/**
+ * Keywords whose values are schemas, or lists or mappings of schemas. Any other key that holds a schema is a field
+ * name.
+ */
 const keywords = ["properties", "items", "prefixItems", "additionalProperties", "anyOf", "oneOf"];
 
-/** Writes what stands in several places once, into `$defs`, by the name of the first field that has it. */
+/** Moves repeated subschemas into `$defs`, each named after the first field that uses it. */
 function withDefinitions(schema: JsonSchema): JsonSchema {
   const places = new Map<string, number>();
   JSON.stringify(schema, (_, part: unknown) => {
@@ -52,7 +55,10 @@ function withDefinitions(schema: JsonSchema): JsonSchema {
 
 const written = new WeakMap<z.ZodType, JsonSchema>();
 
-/** JSON Schema of what is written for a schema, for messages. It keeps the examples of quantities, which zod leaves out. */
+/**
+ * Returns the JSON Schema of a zod schema's input, for error messages. It keeps the examples of quantities, which zod
+ * omits.
+ */
 export function writtenJsonSchema(schema: z.ZodType): JsonSchema {
   const known = written.get(schema);
   if (known !== undefined) return known;
@@ -105,10 +111,13 @@ function closest(nodes: JsonSchema[], value: unknown): JsonSchema[] {
   return nodes.filter((node) => (distances.get(node) ?? least) === least);
 }
 
-/** Entries of a list or mapping that are enough to recognize an alternative. */
+/** The number of entries of a list or mapping that are compared to recognize an alternative. */
 const comparedEntries = 30;
 
-/** Counts the keys of a value that a schema does not accept. A wrong constant, such as another `kind`, is infinitely far. */
+/**
+ * Counts the keys of a value that a schema does not accept. A wrong constant, such as another `kind`, counts as
+ * infinity.
+ */
 function distance(node: JsonSchema, value: unknown): number {
   if (node.const !== undefined) return node.const === value ? 0 : Number.POSITIVE_INFINITY;
   if (typeof value !== "object" || value === null) return 0;
@@ -128,7 +137,7 @@ export const keysAt = (schema: JsonSchema, path: readonly PropertyKey[], written
   ),
 ];
 
-/** Keys of a record whose names are a fixed set. */
+/** Returns the allowed keys of a record whose keys are an enum. */
 function namesOf(node: JsonSchema): string[] {
   const names = record(node.propertyNames).enum;
   return Array.isArray(names) ? names.map(String) : [];

@@ -20,21 +20,23 @@ import { isKeramik, resourcesIn } from "./keramik/resources.ts";
 import { expressionsOf, readsCollector } from "./observe/observe.ts";
 import { builtInSystems, type SystemName, systemNames } from "./systems/index.ts";
 
-/** An experiment, checked and resolved, with what it was made from. */
+/** A validated and resolved experiment, with its sources. */
 export interface LoadedExperiment {
   readonly experiment: Experiment;
-  /** The file with its changes; YAML made from the object when it came from TypeScript. */
+  /**
+   * The text of the file with overrides applied. For a TypeScript experiment, this is YAML generated from the object.
+   */
   readonly source: string;
   readonly warnings: readonly Problem[];
-  /** Fields with defaults that give way to what is deployed; absent: none. */
+  /** The fields whose deployed values take precedence over their defaults, if any. */
   readonly assumed?: Assumed;
-  /** The files it was read from; the one with Keramik's Network is the first. */
+  /** The files that the experiment was read from. For Keramik resources, the Network's file comes first. */
   readonly files: readonly string[];
-  /** Other values than the files have. */
+  /** The field overrides that were applied. */
   readonly changes: Changes;
 }
 
-/** Fields that are to have other values than the file says: by path, such as `network.peers`, in YAML. */
+/** Field overrides. Each key is a path, such as `network.peers`, and each value is YAML. */
 export type Changes = Readonly<Record<string, string>>;
 
 /**
@@ -50,7 +52,7 @@ export async function loadExperiment(
   return readExperiment(await Promise.all([files].flat().map(readSource)), changes);
 }
 
-/** The files that a stack's configuration names: one, or several as a list in JSON. */
+/** Parses the experiment files from a stack's configuration: one path, or a JSON array of paths. */
 export const experimentFiles = (text = ""): string[] =>
   text.startsWith('["') ? z.array(z.string()).parse(JSON.parse(text)) : text === "" ? [] : [text];
 
@@ -58,7 +60,7 @@ interface Source {
   /** Used in messages only. */
   readonly file: string;
   readonly text: string;
-  /** Text that the user did not write, so that its lines say nothing. */
+  /** True if the text was generated, so its line numbers are meaningless to the user. */
   readonly generated?: boolean;
   readonly warnings?: readonly Problem[];
 }
@@ -79,10 +81,10 @@ async function readSource(file: string): Promise<Source> {
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 
 /**
- * The name that a file gives its experiment. Whatever else it says may be wrong, or right only with changes: what was
- * deployed from it can be destroyed all the same.
+ * Returns the name of the experiment in a file. The rest of the file need not be valid, so that a deployment can be
+ * destroyed even if its file is broken or needs overrides.
  *
- * @throws InputError when it has no name
+ * @throws InputError if the experiment has no name
  */
 export async function nameOfExperiment(file: string): Promise<string> {
   const { text } = await readSource(file);
@@ -98,9 +100,9 @@ export async function nameOfExperiment(file: string): Promise<string> {
 }
 
 /**
- * The network that Keramik's Simulation in these files is for, where they have no Network.
+ * Returns the network that the Keramik Simulation in these files refers to, if the files contain no Network.
  *
- * @throws InputError when the Simulation does not say
+ * @throws InputError if the Simulation does not name a network
  */
 export async function networkNeededBy(files: readonly string[]): Promise<string | undefined> {
   return missingNetwork(resourcesIn((await Promise.all(files.map(readSource))).flatMap(documentsIn)));
@@ -116,9 +118,9 @@ async function importExperiment(file: string): Promise<unknown> {
 }
 
 /**
- * Loads a module of the user's.
+ * Imports a user's module.
  *
- * @throws InputError saying why it cannot be loaded
+ * @throws InputError with the reason if the module cannot be loaded
  */
 export async function importModule(file: string): Promise<Readonly<Record<string, unknown>>> {
   try {
@@ -128,7 +130,9 @@ export async function importModule(file: string): Promise<Readonly<Record<string
   }
 }
 
-/** Says why a module of the user's cannot be loaded; a module may itself throw an InputError. */
+/**
+ * Returns the error for a user's module that failed to load. An InputError that the module threw is returned unchanged.
+ */
 export function notLoaded(file: string, error: unknown): InputError {
   if (error instanceof InputError) return error;
   const rule = `the module cannot be loaded: ${messageOf(error)}.`;
@@ -144,7 +148,7 @@ export function defineExperiment(written: WrittenExperiment): Experiment {
 
 /** Settings of {@link parseExperiment}. */
 export interface ParseOptions {
-  /** The experiment has been run: rules that no single field breaks, and that may be newer than the run, are not asked. */
+  /** True for the experiment of a past run. Skips the cross-field rules, which may be newer than the run. */
   readonly recorded?: boolean;
 }
 
@@ -204,16 +208,16 @@ function documentsIn({ text, file, generated }: Source): YamlDocument[] {
   return generated === true ? documents.map(({ tree }) => new YamlDocument(file, tree, () => file)) : documents;
 }
 
-/** The written experiment without the parts that are there for aliases alone: `x-common: &common ...`. */
+/** Removes the top-level keys that exist only to define YAML anchors, such as `x-common: &common ...`. */
 function fieldsOf(written: unknown): unknown {
   if (typeof written !== "object" || written === null || Array.isArray(written)) return written;
   return Object.fromEntries(Object.entries(written).filter(([key]) => !key.startsWith("x-")));
 }
 
 interface ResolveOptions extends ParseOptions {
-  /** Says a problem in the words of the file, where that is not an experiment itself. */
+  /** Translates a problem to the terms of the source file, if that file was converted to an experiment. */
   readonly retell?: (problem: Problem) => Problem;
-  /** What was written, with numbers and booleans as texts; absent where it is no file. */
+  /** Returns the input with numbers and booleans as their source text. Absent if the input is not from a file. */
   readonly texts?: () => unknown;
 }
 
@@ -249,12 +253,14 @@ function resolveExperiment(
   return { experiment, warnings: [...rounded, ...experimentWarnings(experiment)].map(place) };
 }
 
-/** Adds Prometheus to an experiment with expressions, and the collector only if one of them may need it. */
+/**
+ * Enables Prometheus if the experiment has PromQL expressions. Enables the collector only if an expression may need it.
+ */
 function withPrometheus(experiment: Experiment): Experiment {
   const { observe, network } = experiment;
   const expressions = expressionsOf(experiment);
   if (expressions.length === 0 || observe.prometheus) return experiment;
-  // The members of a system from a package may send metrics of any name to the collector.
+  // The members of a system from an external package may send metrics of any name to the collector.
   const isUnused = builtInSystems.includes(network.system) && !expressions.some(readsCollector);
   return {
     ...experiment,

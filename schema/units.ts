@@ -58,7 +58,7 @@ const bitRate: Unit = {
   factors: { "kbit/s": 1e3, "Mbit/s": 1e6 },
 };
 
-/** The number of canonical units in `text`, or undefined when it is not such a quantity. */
+/** Converts a quantity to its canonical unit. Returns undefined if `text` is not a quantity of this kind. */
 function parseQuantity(unit: Unit, text: string): number | undefined {
   const match = unit.pattern.exec(text);
   const factor = unit.factors[match?.[2] ?? "none"];
@@ -72,7 +72,7 @@ export interface Bounds {
 }
 
 interface StatedBounds extends Bounds {
-  /** The minimum that messages state, if new experiments need more than the `min` that recorded runs may have. */
+  /** The minimum to show in error messages, if new experiments need more than `min`, which past runs may still use. */
   readonly statedMin?: string;
 }
 
@@ -84,7 +84,7 @@ function quantity(unit: Unit, bounds: StatedBounds) {
   }
   const error = ({ input }: { readonly input?: unknown }) => `${JSON.stringify(input)} is not a ${unit.name}`;
   const text = z.string({ error }).regex(unit.pattern, {
-    abort: true, // checks of several fields would take the text for a number
+    abort: true, // Otherwise, cross-field checks would treat the string as a number.
     error,
   });
   return ("" in unit.factors ? z.union([text, z.number()], { error }) : text).transform((written, context) => {
@@ -103,28 +103,28 @@ function quantity(unit: Unit, bounds: StatedBounds) {
   });
 }
 
-/** Written `"250ms"`, resolved to milliseconds. */
+/** Parses a duration such as `"250ms"` to milliseconds. */
 export const durationSchema = (bounds: StatedBounds = {}) => quantity(duration, bounds).meta({ unit: "duration" });
-/** Written `"-5m"` or `"250ms"`, resolved to milliseconds. */
+/** Parses a signed duration such as `"-5m"` or `"250ms"` to milliseconds. */
 export const signedDurationSchema = (bounds: Required<Bounds>) =>
   quantity(signedDuration, bounds).meta({ unit: "duration" });
-/** Written `"-1%"` or `"0.5%"`, resolved to a number: `"1%"` is 0.01. */
+/** Parses a percentage such as `"-1%"` or `"0.5%"` to a fraction: `"1%"` is 0.01. */
 export const shareSchema = (bounds: Required<Bounds>) => quantity(share, bounds).meta({ unit: "share" });
-/** Written `"512Mi"`, resolved to bytes. */
+/** Parses a size such as `"512Mi"` to bytes. */
 export const sizeSchema = (bounds: Bounds = {}) => quantity(size, bounds).meta({ unit: "size" });
-/** Written `"200/s"`, resolved to events per second. */
+/** Parses a rate such as `"200/s"` to events per second. */
 export const rateSchema = (bounds: Bounds = {}) => quantity(rate, bounds).meta({ unit: "rate" });
-/** Written `"250m"` or `"2"`, resolved to cores. */
+/** Parses a CPU amount such as `"250m"` or `"2"` to cores. */
 export const cpuSchema = (bounds: Bounds = {}) => quantity(cpu, bounds).meta({ unit: "cores" });
-/** Written `"10Mbit/s"`, resolved to bits per second. */
+/** Parses a bandwidth such as `"10Mbit/s"` to bits per second. */
 export const bitRateSchema = (bounds: Bounds = {}) => quantity(bitRate, bounds).meta({ unit: "bits per second" });
 
-/** Milliseconds in a duration such as `"50ms"`, or undefined when `text` is none. */
+/** Parses a duration such as `"50ms"` to milliseconds. Returns undefined if `text` is not a duration. */
 export const parseDuration = (text: string): number | undefined => parseQuantity(duration, text);
-/** Events per second in a rate such as `"500/s"`, or undefined when `text` is none. */
+/** Parses a rate such as `"500/s"` to events per second. Returns undefined if `text` is not a rate. */
 export const parseRate = (text: string): number | undefined => parseQuantity(rate, text);
 
-/** Bytes as a Kubernetes quantity with the largest binary unit that divides it. */
+/** Formats bytes as a Kubernetes quantity, with the largest binary unit that divides them evenly. */
 export function formatBytes(bytes: number): string {
   for (const suffix of ["Ti", "Gi", "Mi", "Ki"] as const) {
     const factor = size.factors[suffix];
@@ -135,10 +135,10 @@ export function formatBytes(bytes: number): string {
   return `${Math.ceil(bytes)}`;
 }
 
-/** Bytes in what {@link formatBytes} writes. */
+/** Parses the output of {@link formatBytes} to bytes. */
 export const parseBytes = (text: string): number => parseQuantity(size, text) ?? Number(text);
 
-/** Cores as a Kubernetes quantity in millicores. */
+/** Formats cores as a Kubernetes quantity in millicores. */
 export function formatCpu(cores: number): string {
   return `${Math.round(cores * 1000)}m`;
 }

@@ -18,10 +18,10 @@ const reconfigureSchema = z
   });
 
 /**
- * A change by the operators of a network while it serves, carried out by the run.
+ * Returns the schema of an action: an operator change that the run applies while the network is serving.
  *
- * @param upgrade Schema of upgrades of the system's members
- * @param request Schema of requests to the system's members
+ * @param upgrade The system's schema for upgrades
+ * @param request The system's schema for requests to members
  */
 export const actionSchema = <Request extends z.ZodType>(upgrade: z.ZodType<Upgrade>, request: Request) =>
   z
@@ -49,33 +49,33 @@ export const actionSchema = <Request extends z.ZodType>(upgrade: z.ZodType<Upgra
 
 type Action = z.output<ReturnType<typeof actionSchema<z.ZodType>>>;
 
-/** A new member's pod starts, and has the data, after this at the earliest; another change has to wait for it. */
+/** The minimum gap between two membership changes. A new member needs at least this long to start and sync. */
 const changeMs = 5_000;
 
-/** Actions in the order in which they happen, each with its place in the file. */
+/** Returns the actions sorted by start time, each with its index in the experiment file. */
 export const inOrder = <One extends Action>(actions: readonly One[]) =>
   actions.map((action, index) => ({ ...action, index })).sort((one, other) => one.at - other.at);
 
-/** Actions that change how many members there are, in their order. */
+/** Returns the actions that change the number of members, sorted by start time. */
 export const changesOfNumber = (actions: readonly Action[]) =>
   inOrder(actions).flatMap(({ reconfigure, ...action }) =>
     reconfigure === undefined ? [] : [{ ...action, replicas: reconfigure.replicas }],
   );
 
-/** Most members that there are at any time of a run. */
+/** Returns the largest number of members at any time during a run. */
 export const mostMembers = (members: number, actions: readonly Action[]): number =>
   Math.max(members, ...changesOfNumber(actions).map(({ replicas }) => replicas));
 
-/** The network that actions are for. */
+/** The actions to validate and the network that they apply to. */
 interface Changed {
   readonly network: object;
   readonly actions: readonly Action[];
   readonly members: number;
-  /** Fewest and most members that it can have; undefined where their number cannot change while it serves. */
+  /** The minimum and maximum number of members. Undefined if the network cannot be resized while it is serving. */
   readonly resizable: { readonly least: number; readonly most: number } | undefined;
 }
 
-/** Refuses changes that could not be carried out, or would change nothing. */
+/** Returns a problem for each action that cannot be executed or would have no effect. */
 export const actionProblems = (changed: Changed): Finding[] => [
   ...numberProblems(changed),
   ...upgradeProblems(changed),

@@ -2,46 +2,47 @@ import { z } from "zod";
 import { endpointSchema } from "../run/spec.ts";
 
 /**
- * The part of the conductor's HTTP interface that changes who the members of a network are while it serves. It is there for
- * systems that can do so (`resizable` in their definition), and needs no run:
+ * The conductor's HTTP API for changing the membership of a network while it is serving. The API is available for
+ * systems with `resizable` in their definition, and works without an active run.
  *
- * - `GET  /members`: {@link membersSchema}.
- * - `POST /members` {@link membersRequestSchema}: 202 with {@link membersSchema} once it will be done, whatever happens
- *   to the conductor. 400 for a number that cannot be; 409 while another change is under way, and for the number that
- *   there is; 503 while no majority of the members could agree to it. These have `{"error": "…"}`.
+ * - `GET /members` returns {@link membersSchema}.
+ * - `POST /members` accepts {@link membersRequestSchema}. It returns 202 with {@link membersSchema} once the change is
+ *   certain to complete, even if the conductor restarts. It returns 400 for an invalid count, 409 if another change is
+ *   in progress or the count is unchanged, and 503 if no majority of the members is available to agree. Error
+ *   responses have the body `{"error": "…"}`.
  */
 export const membersRequestSchema = z.strictObject({ replicas: z.int() });
 
 export const membersSchema = z.strictObject({
-  /** Ordinals of the members now; empty while none of them has answered yet. */
+  /** The ordinals of the current members. Empty until the first member responds. */
   members: z.array(z.int()),
-  /** Number of members that there are to be. */
+  /** The desired number of members. */
   wished: z.int(),
-  /** The change that is under way. */
+  /** The membership change in progress, if any. */
   change: z
     .strictObject({
-      /** Ordinals of the members after it. */
+      /** The ordinals of the members after the change. */
       members: z.array(z.int()),
-      /** Whom or what it waits for; null when that is not known. */
+      /** The member or condition that the change is waiting for, or null if unknown. */
       waitsFor: z.string().nullable(),
     })
     .nullable(),
-  /** Why the desired number is not reached, where somebody has to act; null without a reason. */
+  /** The reason why the desired number cannot be reached without user intervention, or null. */
   problem: z.string().nullable(),
 });
 export type MembersState = z.output<typeof membersSchema>;
 
-/** A network whose members can change, as its conductor is told of it when it starts. */
+/** The description of a resizable network that the conductor receives at startup. */
 export const resizableSchema = z.strictObject({
   system: z.string(),
-  /** StatefulSet of the members; its scale is the number of their pods. */
+  /** The name of the members' StatefulSet. Its replica count is the number of member pods. */
   set: z.string(),
-  /** ConfigMap that says who the members are, for people and programs in the cluster. */
+  /** The name of the ConfigMap that lists the current members, for users and for programs in the cluster. */
   record: z.string(),
-  /** Fewest and most members. */
+  /** The minimum and maximum number of members. */
   least: z.int().min(1),
   most: z.int(),
-  /** All that may ever be members, by ordinal. */
+  /** The endpoints of all potential members, indexed by ordinal. */
   endpoints: z.array(endpointSchema).min(1),
 });
 export type Resizable = z.output<typeof resizableSchema>;

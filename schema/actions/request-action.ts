@@ -6,7 +6,7 @@ import { durationSchema } from "../units.ts";
 
 const fields = requestFields(headLanguage, { path: "/admin/compact", text: "now" });
 
-/** The request that an action sends. Its texts have no variables, so it needs other examples than an operation. */
+/** The request that an action sends. Its templates have no variables, so its examples differ from an operation's. */
 export const singleRequestSchema = z
   .strictObject({
     ...fields,
@@ -17,7 +17,7 @@ export const singleRequestSchema = z
   })
   .superRefine((written, context) => checkRequest(written, context, headLanguage));
 
-/** The `request` of an action, for a system with these roles. */
+/** Returns the schema of an action's `request` field for a system with the given roles. */
 export const requestActionSchema = (roles: readonly [string, ...string[]]) =>
   singleRequestSchema
     .safeExtend({

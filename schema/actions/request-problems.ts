@@ -7,13 +7,13 @@ import { occurrences } from "../faults/timing.ts";
 import { memberProblems } from "../links/problems.ts";
 import type { AnySystem } from "../systems/index.ts";
 
-/** The ports and the connector that requests can name. Only a custom network has them. */
+/** The ports and the connector that a request can refer to. Only custom networks have them. */
 const clientSchema = z.object({
   ports: z.record(z.string(), z.unknown()).default({}),
   connector: z.unknown().optional(),
 });
 
-/** Refuses requests that could not be sent or answered. */
+/** Returns a problem for each request action that cannot be sent or cannot get a response. */
 export function requestProblems({ network, workload, actions, faults }: Experiment, system: AnySystem): Finding[] {
   const members = system.members(network);
   const { ports, connector } = clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** Fields that upgrades of every system have. */
+/** The upgrade fields that all systems share. */
 const common = {
   members: z
     .int()
@@ -19,26 +19,26 @@ const common = {
   }),
 };
 
-/** The program of members as an upgrade changes it. What is left out is as in the `network` section. */
+/** The changes that an upgrade makes to the members' program. Omitted fields keep their value from `network`. */
 interface ProgramChange {
-  /** A reference, or what custom systems have in its place. */
+  /** An image reference or, for custom systems, an image definition. */
   readonly image?: unknown;
   readonly command?: readonly string[] | undefined;
   readonly args?: readonly string[] | undefined;
   readonly env?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** An upgrade of whatever system. */
+/** An upgrade of any system. */
 export type Upgrade = ProgramChange & { readonly members?: number | undefined; readonly oneWay: boolean };
 
-/** Upgrades of members of whom these fields may change. */
+/** Returns an upgrade schema with the given system-specific fields. */
 export const upgradeWith = <const Fields extends z.core.$ZodShape>(fields: Fields) =>
   z.strictObject({ ...fields, ...common }).meta({
     description:
       "Rolling upgrade of the members while the network is serving. The new version stays deployed after the run.",
   });
 
-/** Upgrades of a system whose `network` section has an `image`. */
+/** The upgrade schema for systems whose `network` section has an `image`. */
 export const imageUpgrade = upgradeWith({
   image: z
     .string()
@@ -47,13 +47,14 @@ export const imageUpgrade = upgradeWith({
 });
 
 /**
- * The ConfigMap that says what data a namespace keeps, and its key with versions of the members that cannot use that data any
- * more: a JSON object with the version that has changed it by each of them, as {@link versionText} names them.
+ * The name of the ConfigMap that describes the data stored in a namespace, and the key that lists the member versions
+ * that can no longer read the data. The value is a JSON object that maps each incompatible version to the version that
+ * migrated the data. Versions are formatted by {@link versionText}.
  */
 export const dataRecordName = "stored-data";
 export const outgrownKey = "outgrown";
 
-/** A `network` section with the program that an upgrade gives its members. */
+/** Returns the `network` section with an upgrade applied. */
 export function upgraded<Network extends object>(
   network: Network,
   { members: _, oneWay, ...change }: Upgrade,
@@ -63,19 +64,19 @@ export function upgraded<Network extends object>(
   return { ...network, ...change, ...(env === undefined ? {} : { env: { ...before, ...env } }) };
 }
 
-/** The parts of an experiment that say which versions its members have. */
+/** The parts of an experiment that determine which versions its members run. */
 interface Upgradable {
   readonly network: object;
   readonly actions: readonly { readonly upgrade?: Upgrade | undefined }[];
 }
 
-/** The `network` section as it is deployed, and as each upgrade of a run makes it. */
+/** Returns the `network` section as deployed, followed by the section after each upgrade. */
 export const versionsOf = <One extends Upgradable>({ network, actions }: One): One["network"][] => [
   network,
   ...actions.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgraded(network, upgrade)])),
 ];
 
-/** The program in a `network` section as a text, the same for the same version. */
+/** Serializes the program fields of a `network` section. Equal versions produce equal strings. */
 export function versionText(network: object): string {
   const { image, command, args, env }: ProgramChange = network;
   return JSON.stringify({ image, command, args, env });

@@ -15,7 +15,7 @@ const typeNames: Readonly<Record<string, string>> = {
   object: "a mapping of keys to values",
 };
 
-/** Tells what was found in a field, and what may be written there; a field's own words for it come first. */
+/** Describes an invalid field value and suggests valid ones. A custom error message of the field takes precedence. */
 export function fieldAdvice(
   issue: Issue,
   schema: JsonSchema,
@@ -35,7 +35,7 @@ export function fieldAdvice(
     const empty = takesPlainText(nodes) ? [{ [path]: new Sample("", '"" for an empty string') }] : values;
     return { rule: "it is empty.", fix: [...empty, ...leaveOut] };
   }
-  const isTemplate = issue.code === "custom" && issue.params !== undefined; // which may have a shell's variables
+  const isTemplate = issue.code === "custom" && issue.params !== undefined; // Templates may contain shell variables.
   if (!isTemplate && typeof input === "string" && /\$(\{\w+\}|[a-z_]\w*)/i.test(input)) {
     const rule = `${foundText(input)} contains a variable, but variables are not expanded.`;
     return { rule, fix: [{ [path]: sample }, `set it on the command line: --set ${path}=${yamlText(sample)}`] };
@@ -91,7 +91,10 @@ function isRequired({ path }: Issue, schema: JsonSchema, written: unknown): bool
   return around.some(({ required }) => Array.isArray(required) && required.includes(path.at(-1)));
 }
 
-/** Values that mend the field: those of the issue (`params.value`), else all that may be written, or an example where that is much. */
+/**
+ * Returns values that would fix the field: the issue's suggestion (`params.value`) if it has one, otherwise all valid
+ * values, or an example if there are too many.
+ */
 function wanted(issue: Issue, nodes: Nodes): readonly unknown[] {
   const { input } = issue;
   if (issue.code === "custom" && issue.params !== undefined) return [issue.params.value];
@@ -116,7 +119,7 @@ const booleansMeant = (input: unknown): readonly boolean[] =>
 const takes = ({ pattern, minLength = 0 }: JsonSchema, text: string): boolean =>
   text.length >= Number(minLength) && (typeof pattern !== "string" || new RegExp(pattern).test(text));
 
-/** Bounds as they are meant: zod writes the largest safe integer where there is none. */
+/** Describes the valid range of a number. Ignores the largest safe integer, which zod emits for a missing bound. */
 function numberIn(node: JsonSchema): Sample {
   const bound = (value: unknown) =>
     typeof value === "number" && Math.abs(value) < Number.MAX_SAFE_INTEGER ? value : undefined;
@@ -128,7 +131,7 @@ function numberIn(node: JsonSchema): Sample {
   return new Sample(1, "a number");
 }
 
-/** Something that may be written at a place. */
+/** Returns an example value that is valid for a JSON Schema node. */
 export function sampleOf(node: JsonSchema): unknown {
   const { examples, const: only, enum: options, anyOf, oneOf, prefixItems, items, type } = node;
   const [example] = [examples, options].flatMap((list) => (Array.isArray(list) ? list : []));
@@ -142,7 +145,7 @@ export function sampleOf(node: JsonSchema): unknown {
   return type === "boolean" ? true : String(type).startsWith("string") ? "text" : (node.minimum ?? 1);
 }
 
-/** An object with its required fields, or with the first one if none is required. */
+/** Returns an example object with the required fields, or with the first field if none is required. */
 function sampleObject({ properties, required }: JsonSchema): Readonly<Record<string, unknown>> {
   const fields = Object.entries(isNode(properties) ? properties : {});
   const needed = fields.filter(([name]) => Array.isArray(required) && required.includes(name));

@@ -1,11 +1,11 @@
 import { stringify } from "yaml";
 import type { Edit, Problem } from "../errors.ts";
 
-/** A value in one line of YAML. */
+/** Formats a value as one line of YAML. */
 export const yamlText = (value: unknown): string =>
   stringify(value, { collectionStyle: "flow", flowCollectionPadding: false, lineWidth: 0 }).trim();
 
-/** Puts the remedy of a problem into a sentence: `Write 5s or more, or leave it out.` */
+/** Converts a finding to a problem by formatting its fix as a sentence: `Write 5s or more, or leave it out.` */
 export function toProblem({ fix, ...finding }: Finding): Problem {
   if (typeof fix !== "object") return { ...finding, ...(fix === undefined ? {} : { fix }) };
   const remedies = [fix].flat();
@@ -17,7 +17,7 @@ export function toProblem({ fix, ...finding }: Finding): Problem {
   return { ...finding, fix: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`, edits: edits.map(withoutWords) };
 }
 
-/** An edit in words; `own` is the path of the problem, whose value needs no name. */
+/** Formats an edit as a clause. The problem's own path, `problemPath`, is not repeated in the text. */
 function clauseOf(edit: Edit, own: string): string {
   const removed = Object.keys(edit).find((path) => edit[path] === null);
   if (removed !== undefined) return `leave ${removed === own ? "it" : removed} out`;
@@ -33,20 +33,20 @@ const withoutWords = (edit: Edit): Edit =>
     Object.entries(edit).map(([path, value]) => [path, value instanceof Sample ? value.value : value]),
   );
 
-/** One remedy: an edit of the file, or words where none can be named. */
+/** One way to fix a problem: an edit of the file, or a description if no specific edit is known. */
 export type Remedy = Edit | string;
 
-/** A problem as a check finds it: its remedy is data, one or several alternatives, unless it is a whole sentence. */
+/** A problem as a validation check returns it. `fix` is an edit, a list of alternatives or a complete sentence. */
 export type Finding = Omit<Problem, "fix"> & {
   readonly fix?: string | Edit | readonly Remedy[];
-  /** The path, where keys in it hold dots. */
+  /** The path as segments, for paths whose keys contain dots. */
   readonly segments?: readonly PropertyKey[];
 };
 
-/** The findings of checks, each of them written as `isWrong && {path, rule, fix}`. */
+/** Returns the findings of the checks that failed. Write each check as `isWrong && {path, rule, fix}`. */
 export const found = (...checks: readonly (Finding | false)[]): Finding[] => checks.filter((check) => check !== false);
 
-/** A value in an edit that is shown in words of its own, such as `5s or more`. */
+/** A suggested value in an edit, with custom display text such as `5s or more`. */
 export class Sample {
   readonly value: unknown;
   readonly text: string;

@@ -7,16 +7,19 @@ import { toProblem } from "./fixes.ts";
 export type Path = readonly PropertyKey[];
 
 type Issue = z.core.$ZodIssue;
-/** A problem with the path it is at, which may hold dots. */
+/** A problem with its path as segments, since keys may contain dots. */
 export type PlacedProblem = Problem & { readonly segments: Path };
 
-/** The way to parse what a user wrote, so that {@link problemsOf} can say what was found in words of its own. */
+/**
+ * The zod options for parsing user input. They keep the input and drop zod's messages, so that {@link problemsOf} can
+ * write its own.
+ */
 export const parseOptions = { reportInput: true, error: () => "" } as const;
 
 /**
- * Turns the issues of a parse with {@link parseOptions} into problems.
+ * Converts the issues from a parse with {@link parseOptions} to problems.
  *
- * @param jsonSchema Says what may stand where; see `writtenJsonSchema`.
+ * @param jsonSchema Describes the valid values at each path. See `writtenJsonSchema`.
  * @param written The parsed value. It selects the alternatives of the schema that the advice refers to.
  */
 export function problemsOf(error: z.ZodError, jsonSchema: JsonSchema, written: unknown): PlacedProblem[] {
@@ -30,7 +33,10 @@ export function problemsOf(error: z.ZodError, jsonSchema: JsonSchema, written: u
 
 const mostProblems = 50;
 
-/** The issues a reader should see: of a union, those of the one alternative that was evidently meant. */
+/**
+ * Returns the issues to show to the user. For a union, these are the issues of the alternative that the user clearly
+ * intended.
+ */
 function flattenIssue(issue: Issue): Issue[] {
   if (issue.code !== "invalid_union" || issue.errors.length === 0) {
     return [issue];
@@ -64,13 +70,13 @@ function problemOf(issue: Issue, jsonSchema: JsonSchema, written: unknown): Plac
   }
   const path = pathText(issue.path);
   if (issue.code === "invalid_key") {
-    const message = issue.issues[0]?.message ?? issue.message; // the key stands at the end of the path
+    const message = issue.issues[0]?.message ?? issue.message; // The path already ends with the key.
     return { segments: issue.path, path, rule: `${message}.` };
   }
   return { segments: issue.path, ...toProblem({ path, ...fieldAdvice(issue, jsonSchema, path, written) }) };
 }
 
-/** `workload.faults[0].at`. */
+/** Formats a path, for example as `workload.faults[0].at`. */
 export function pathText(path: Path): string {
   return path
     .map((segment, index) =>
@@ -79,7 +85,7 @@ export function pathText(path: Path): string {
     .join("");
 }
 
-/** The segments of a path as {@link pathText} writes it. */
+/** Splits a path that {@link pathText} has formatted into its segments. */
 export function segmentsOf(path: string): Path {
   return path === ""
     ? []

@@ -3,7 +3,7 @@ import type { Finding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
 
-/** Refuses waivers of properties that the system does not have, or that an objective depends on. */
+/** Returns a problem for each waiver of a property that the system does not have or that an objective depends on. */
 export function waiverProblems({ waive = [], objectives }: Experiment, system: AnySystem): Finding[] {
   const checkers = checkersOf(system);
   const names = checkers.flatMap((checker) => Object.keys(propertiesOf(checker)));

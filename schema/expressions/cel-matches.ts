@@ -1,7 +1,7 @@
 import type { Environment } from "@marcbachmann/cel-js";
 import { compilePattern, type Pattern, patternError, withTimeLimit } from "./regex.ts";
 
-/** Time that a backtracking pattern may take for one text. */
+/** The time limit for matching a backtracking pattern against one string. */
 const limitMs = 1_000;
 
 /** The parts of cel-js's type checker and evaluator that a macro uses. */

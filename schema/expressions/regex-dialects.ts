@@ -1,6 +1,7 @@
 /**
- * Recognizes log patterns that were written for another tool. `a\|b` is an alternative in grep and a literal bar in RE2. Either may be
- * intended, so such a pattern keeps its RE2 meaning, and the analysis checks that the other reading would not change the verdict.
+ * Recognizes log patterns that were written for another tool. `a\|b` is an alternation in grep and a literal bar in
+ * RE2. Either may be intended, so such a pattern keeps its RE2 meaning, and the analysis checks that the other
+ * interpretation would not change the verdict.
  */
 
 import { patternError } from "./regex.ts";
@@ -8,11 +9,11 @@ import { codeOf, PatternError, quote, type Token, tokenize } from "./regex-synta
 
 /** The meaning of a pattern in another tool. */
 export interface Reading {
-  /** Completes "read as ...". */
+  /** The name of the other syntax, worded to complete "read as ...". */
   readonly dialect: string;
-  /** The pattern that has this meaning in Orrery. */
+  /** The equivalent pattern in Orrery's syntax. */
   readonly spelling: string;
-  /** The author probably intended this reading, which justifies a warning before the run. */
+  /** True if the author probably intended this interpretation, which justifies a warning before the run. */
   readonly isLikely: boolean;
 }
 
@@ -30,7 +31,7 @@ export function otherReadings(pattern: string): Reading[] {
   return readings.flatMap((one) => (one && one.spelling !== pattern && !patternError(one.spelling) ? one : []));
 }
 
-/** Returns the pattern with the same meaning, spelled so that no other tool would read it differently. */
+/** Returns an equivalent pattern that no other tool would interpret differently. */
 export const unambiguous = (pattern: string): string =>
   tokenize(pattern)
     .map(({ text, inClass }, index) => {
@@ -39,9 +40,9 @@ export const unambiguous = (pattern: string): string =>
     })
     .join("");
 
-/** Reads `\<` and `\>` as GNU grep does, and `\|`, `\(`, `\{`, `\+` and `\?` as its basic syntax does. */
+/** Interprets `\<` and `\>` as GNU grep does, and `\|`, `\(`, `\{`, `\+` and `\?` as grep's basic syntax does. */
 function fromGrep(tokens: readonly Token[]): Reading | undefined {
-  // Members of classes are masked, so that the tests below see only operators.
+  // Mask the contents of character classes, so that the tests below see only operators.
   const shape = tokens.map(({ text, inClass }) => (inClass ? "]" : text === "\\\\" ? "_" : text)).join("");
   const hasBoundary = /\\<[\w([\\]|[\w)\]*+]\\>|^\\`|\\'$/.test(shape) && !/\\'.*\\'|\\`.*\\`/.test(shape);
   const isExtended = /(?<!\\)\||\(\?|\\d/.test(shape);
@@ -98,7 +99,7 @@ function topLevel(pattern: string): Token[] {
 export const hasEmptyAlternative = (pattern: string): boolean =>
   /^\||\|\||\|$/.test(topLevel(pattern).reduce((shape, { text }) => shape + (text === "|" ? "|" : "x"), ""));
 
-/** Returns why a pattern is refused for log lines, or undefined if it is accepted. */
+/** Returns the reason why a pattern is invalid for log lines, or undefined if it is valid. */
 export function logPatternError(pattern: string): PatternError | undefined {
   if (
     new RegExp(`${selector}\\|[=~>]\\s*("|\`|ip\\()`).test(pattern) ||

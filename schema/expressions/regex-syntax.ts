@@ -11,9 +11,9 @@ export interface Token {
   readonly inClass: boolean;
 }
 
-/** A pattern that has no meaning, or not the meaning that its author intended. */
+/** A pattern is invalid, or does not mean what its author intended. */
 export class PatternError extends Error {
-  /** The pattern as it has to be written, if that is known. */
+  /** The corrected pattern, if known. */
   readonly spelling: string | undefined;
   constructor(message: string, spelling?: string) {
     super(message);
@@ -52,7 +52,7 @@ export const quote = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}
 
 const namedCodes: Readonly<Record<string, number>> = { a: 7, t: 9, n: 10, v: 11, f: 12, r: 13 };
 
-/** Returns the code of the character that a token stands for, if the token is that character or an escape for its code. */
+/** Returns the code point of a token that is a literal character or a character escape. */
 export function codeOf({ text, inClass }: Token): number | undefined {
   if (!text.startsWith("\\")) return [...text].length === 1 ? text.codePointAt(0) : undefined;
   const name = text.slice(1);
@@ -81,7 +81,7 @@ const foreignEscapes: Readonly<Record<string, string>> = {
   Y: "\\B",
 };
 
-/** Returns why a token is refused and its replacement, for syntax that an engine would accept with another meaning. */
+/** Returns an error and a replacement for a token that an engine would accept with an unintended meaning. */
 function mistakeIn({ text, inClass }: Token, groups: number): readonly [why: string, instead: string] | undefined {
   if (/^\[\[:[<>]:\]\]$/.test(text)) return ["is a word boundary only in BSD grep", "\\b"];
   if (!inClass && posixName.test(text)) return ["is a character class only inside brackets", `[${text}]`];
@@ -96,7 +96,10 @@ function mistakeIn({ text, inClass }: Token, groups: number): readonly [why: str
   return ["is not an escape sequence of RE2", inClass ? instead.replace(/^\[(\^?)\[:(.*)\]$/, "[:$1$2") : instead];
 }
 
-/** `\s` and `\S` include Unicode's spaces, as in JavaScript. The classes at both ends keep a `-` beside them from forming a range. */
+/**
+ * `\s` and `\S` include Unicode spaces, as in JavaScript. The classes at both ends keep an adjacent `-` from forming a
+ * range.
+ */
 const spaces = String.raw`\s\v\p{Z}\x{feff}\s`;
 const nonSpaces = String.raw`\d\x00-\x08\x0e-\x1f!-\x9f\xa1-\x{167f}\x{1681}-\x{1fff}\x{200b}-\x{2027}\x{202a}-\x{202e}\x{2030}-\x{205e}\x{2060}-\x{2fff}\x{3001}-\x{fefe}\x{ff00}-\x{10ffff}\d`;
 
@@ -106,7 +109,8 @@ function forRe2(token: Token): string {
     const members = text === "\\s" ? spaces : nonSpaces;
     return inClass ? members : `[${members}]`;
   }
-  if (/^\{\d/.test(text)) return text.replaceAll(/\d+/g, (digits) => `${Number(digits)}`); // RE2 reads {01} as text
+  // RE2 treats {01} as literal text.
+  if (/^\{\d/.test(text)) return text.replaceAll(/\d+/g, (digits) => `${Number(digits)}`);
   const code = text.startsWith("\\") ? codeOf(token) : undefined;
   return code === undefined ? text : `\\x{${code.toString(16)}}`;
 }
@@ -154,7 +158,7 @@ export function compileTokens(tokens: readonly Token[]): RE2JS | RegExp {
   }
   const needsJavaScript = tokens.some(
     ({ text, inClass }, index) =>
-      /^\\u[dD][89a-fA-F]/.test(text) || // half of a surrogate pair
+      /^\\u[dD][89a-fA-F]/.test(text) || // This is half of a surrogate pair.
       (text === "[^]" && tokens[index + 1]?.inClass !== true) ||
       (!inClass && (/^(\(\?<?[=!]|\\k<)/.test(text) || (/^\\[1-9]/.test(text) && Number(text.slice(1)) <= groups))),
   );
@@ -162,7 +166,7 @@ export function compileTokens(tokens: readonly Token[]): RE2JS | RegExp {
   try {
     if (!needsJavaScript) return RE2JS.compile(tokens.map(forRe2).join(""));
   } catch (error) {
-    re2Error = error; // JavaScript accepts more, such as a{2000}
+    re2Error = error; // JavaScript accepts more patterns, such as a{2000}.
   }
   try {
     return javaScriptExpression(tokens);
@@ -173,7 +177,10 @@ export function compileTokens(tokens: readonly Token[]): RE2JS | RegExp {
   }
 }
 
-/** Returns the pattern without Perl's possessive repetitions, atomic groups and comments, or else as plain text. */
+/**
+ * Suggests a valid pattern by removing Perl's possessive quantifiers, atomic groups and comments. If there are none,
+ * escapes the pattern as plain text.
+ */
 function repaired(tokens: readonly Token[]): string {
   const pattern = tokens.map(({ text }) => text).join("");
   const plain = pattern
@@ -181,6 +188,6 @@ function repaired(tokens: readonly Token[]): string {
     .replaceAll("(?>", "(?:")
     .replaceAll(/\(\?#[^)]*\)/g, "")
     .replaceAll(/\(\?P=(\w+)\)/g, "\\k<$1>")
-    .replace(/^\*([^*]+)\*$/, "$1"); // a shell's wildcards
+    .replace(/^\*([^*]+)\*$/, "$1"); // These are shell wildcards.
   return plain === pattern ? quote(pattern) : plain;
 }

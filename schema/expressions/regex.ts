@@ -11,7 +11,10 @@ export interface Pattern {
 }
 
 /**
- * @param recorded Runs a pattern that is refused today as JavaScript, like the release that recorded it
+ * Compiles a user's regular expression.
+ *
+ * @param recorded True for a pattern from a past run. If the pattern is no longer valid, it runs as a JavaScript
+ * regular expression, as it did in the release that recorded it.
  * @throws PatternError
  */
 export function compilePattern(source: string, recorded = false): Pattern {
@@ -25,7 +28,7 @@ export function compilePattern(source: string, recorded = false): Pattern {
   return { isLinear: !(expression instanceof RegExp), test: (text) => expression.test(text) };
 }
 
-/** Returns why a pattern is refused, or undefined if it is valid. */
+/** Returns the reason why a pattern is invalid, or undefined if it is valid. */
 export function patternError(source: string): PatternError | undefined {
   try {
     compilePattern(source);

@@ -7,14 +7,14 @@ import { parseExactJson } from "../files/exact-numbers.ts";
 import { plainText } from "../files/plain-text.ts";
 import { withRe2Matches } from "./cel-matches.ts";
 
-/** Values that an expression or a text may use, by name; numbers are whole ones. */
+/** The variables available to an expression or template, by name. Numbers are integers. */
 export type Variables = Readonly<Record<string, unknown>>;
 
-/** What else than expressions stands in the braces of a language's texts. */
+/** Options for braces in a template that do not contain a CEL expression. */
 interface Braces {
-  /** The texts that replace a variable which stands alone in braces, such as `{name}`, if its value is known only later. */
+  /** Placeholders for variables whose values are known only later. Each replaces a bare reference such as `{name}`. */
   readonly later?: Readonly<Record<string, string>>;
-  /** Texts are for programs, which have variables of their own: `${HOME}` is left to them. */
+  /** True if the output is passed to a program that expands its own variables. `${HOME}` is then left unchanged. */
   readonly forPrograms?: boolean;
 }
 
@@ -27,7 +27,10 @@ const exactIfIntegers =
       ? exact(BigInt(a), BigInt(b))
       : rounded(Number(a), Number(b));
 
-/** CEL does not mix `int` and `double`, but a JSON number is an `int` above 2^53 and a `double` below, so expressions must. */
+/**
+ * Operators for mixed `int` and `double` operands, which CEL lacks. They are needed because a JSON number is parsed as
+ * an `int` above 2^53 and as a `double` below.
+ */
 const mixedArithmetic = {
   "+": exactIfIntegers(
     (a, b) => a + b,
@@ -53,13 +56,15 @@ function parseInteger(text: string): bigint {
 /** The CEL types that an expression may return; errors name the first one. */
 export type ResultTypes = readonly ["string" | "bool" | "list", ..."int"[]];
 
-/** The language of users' expressions, CEL, with the variables that are known at one place of the experiment file. */
+/**
+ * The CEL environment for user expressions, with the variables that are in scope in one part of the experiment file.
+ */
 export class Language {
   readonly #environment: Environment;
   readonly names: readonly string[];
   readonly braces: Braces;
 
-  /** @param variables Their CEL types by name */
+  /** @param variables The CEL type of each variable, by name */
   constructor(variables: Readonly<Record<string, string>>, braces: Braces = {}) {
     this.#environment = withRe2Matches(new Environment())
       .registerFunction("string.base64(): string", (text: string) => Buffer.from(text).toString("base64"))
@@ -79,7 +84,7 @@ export class Language {
   /**
    * Compiles an expression.
    *
-   * @throws Error with one line that says what is wrong with it
+   * @throws Error with a one-line message if the expression is invalid
    */
   compile(text: string, ...types: ResultTypes): (variables: Variables) => unknown {
     const expression = this.#parse(text);
@@ -101,7 +106,8 @@ export class Language {
     try {
       return this.#environment.parse(text);
     } catch (error) {
-      throw new Error(`it is not a valid CEL expression: ${firstLine(error)}`); // its cause would be told as well
+      // Omit `cause`, which would be printed too.
+      throw new Error(`it is not a valid CEL expression: ${firstLine(error)}`);
     }
   }
 }
@@ -109,14 +115,14 @@ export class Language {
 const firstLine = (error: unknown): string => String((error as Error).message).split("\n")[0] ?? "";
 
 /**
- * A text with values in it: `/kv/{key}`, or an expression, `{key.base64()}`. `{{` and `}}` stand for braces. Those of JSON,
- * `{"a": 1}`, are left as they are; there are values in it as well.
+ * A compiled string template, such as `/kv/{key}` or `{key.base64()}`. `{{` and `}}` are literal braces. The braces of
+ * a JSON object, such as `{"a": 1}`, are kept, and expressions inside the object are still evaluated.
  */
 export type Template = (variables: Variables) => string;
 
-/** A mistake in a template. */
+/** A syntax or type error in a template. */
 export class TemplateError extends Error {
-  /** The text for somebody who meant the brace itself. */
+  /** The template with the braces escaped, in case the user intended literal braces. */
   readonly literal: string;
   constructor(message: string, literal: string) {
     super(message);
@@ -125,9 +131,9 @@ export class TemplateError extends Error {
 }
 
 /**
- * Compiles a text with values in braces.
+ * Compiles a string with expressions in braces.
  *
- * @throws TemplateError with one line that says what is wrong with it
+ * @throws TemplateError with a one-line message if the template is invalid
  */
 export function compileTemplate(text: string, language: Language): Template {
   const { later = {} } = language.braces;
@@ -149,18 +155,18 @@ export function compileTemplate(text: string, language: Language): Template {
   return (variables) => parts.map((part) => (typeof part === "string" ? part : part(variables))).join("");
 }
 
-/** A part of a template: text, or the range of an expression with its braces. */
+/** A part of a template: literal text, or the range of an expression including its braces. */
 type Part = string | { readonly range: readonly [from: number, to: number] };
 
-/** The beginning of an object in JSON, also of an empty one. */
+/** Matches the start of a JSON object, including an empty object. */
 const jsonObject = /\{\s*(\}|"(\\.|[^"\\])*"\s*:)/y;
-/** The beginning of a shell's variable, behind its `$`. */
+/** Matches the start of a shell variable reference, after the `$`. */
 const shellVariable = /\{(\w+|[@*?$!#-]\w*)/y;
 
 function partsOf(text: string, language: Language): Part[] {
   const parts: Part[] = [];
   let plain = "";
-  const open: ("doubled" | "own")[] = []; // braces of the text itself
+  const open: ("doubled" | "own")[] = []; // The stack of open literal braces.
   for (let place = 0; place < text.length; place += 1) {
     const sign = text[place] ?? "";
     const next = text[place + 1];
@@ -190,7 +196,7 @@ function partsOf(text: string, language: Language): Part[] {
   return [...parts, plain].filter((part) => part !== "");
 }
 
-/** True for a brace that is the text's own: of JSON, or of a variable that only the program knows. */
+/** Returns true if a brace is literal: it opens a JSON object or a variable that the target program expands. */
 function isOwn(text: string, place: number, { braces, names }: Language): boolean {
   jsonObject.lastIndex = place;
   if (jsonObject.test(text)) return true;
@@ -206,7 +212,7 @@ function lonelyBrace(text: string, place: number): TemplateError {
   return new TemplateError(`a "${brace}" without its "${other}"`, literal);
 }
 
-/** The place of the brace that ends an expression, which may have braces and texts in quotes itself. */
+/** Returns the index of the brace that closes an expression, skipping nested braces and quoted strings. */
 function endOfExpression(text: string, from: number): number {
   let depth = 0;
   let quote: string | undefined;
@@ -221,14 +227,14 @@ function endOfExpression(text: string, from: number): number {
   throw lonelyBrace(text, from);
 }
 
-/** A field with an expression; mistakes are found when the file is read. */
+/** Returns the schema of a field that holds a CEL expression. The expression is checked when the file is parsed. */
 export const expressionField = (language: Language, ...types: ResultTypes) =>
   z.string().superRefine((text, context) => report(context, () => language.compile(text, ...types)));
 
 /**
- * A field with a text that may have values in braces.
+ * Returns the schema of a field that holds a string template.
  *
- * @param text Checks it as it is written
+ * @param text The schema that validates the raw string
  */
 export const templateField = (language: Language, text: z.ZodType<string> = plainText) =>
   text.pipe(z.string().superRefine((text, context) => report(context, () => compileTemplate(text, language))));

@@ -4,7 +4,7 @@ import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
 import { type BlockEvent, isBlockEvent } from "./timing.ts";
 
-/** Refuses faults and actions that start at a block where there are no blocks, or in an order that is not known. */
+/** Returns problems for block triggers on a network without blocks, and for upgrades whose order is ambiguous. */
 export function heightProblems({ faults, actions }: Experiment, { hasBlocks }: AnySystem): Finding[] {
   const withoutBlocks = Object.entries({ faults, actions }).flatMap(([list, entries]) =>
     entries.flatMap(({ when }, index) =>
@@ -18,7 +18,7 @@ export function heightProblems({ faults, actions }: Experiment, { hasBlocks }: A
       ),
     ),
   );
-  // Each upgrade is planned from the version that the previous one leaves.
+  // Each upgrade is planned from the version that the previous upgrade installs, so their order must be known.
   const upgrades = inOrder(actions).filter(({ upgrade }) => upgrade !== undefined);
   const unordered = upgrades.flatMap(({ when, index }, place) => {
     const before = upgrades[place - 1];
@@ -42,9 +42,9 @@ function follows(one: BlockEvent | undefined, before: BlockEvent | undefined): b
 }
 
 /**
- * Groups faults whose start times can be compared before the run: those that start at times, and those that start at one
- * block. Overlaps between groups are detected in the evidence. Each group keeps the positions of the file, with a link
- * fault, which overlaps nothing, in place of every other fault.
+ * Groups faults whose start times can be compared before the run: one group for time triggers, and one for each block
+ * trigger. Overlaps between groups are detected later, from the evidence. To preserve the indexes of the file, each
+ * group replaces the faults of other groups with an empty link fault, which never conflicts.
  */
 export function timelinesOf(faults: Experiment["faults"]) {
   const blockOf = ({ when }: (typeof faults)[number]) => (isBlockEvent(when) ? JSON.stringify(when) : undefined);

@@ -17,7 +17,7 @@ export type FaultNeed =
 
 /** The properties of a fault kind that shared code reads instead of comparing names. */
 export interface FaultTraits {
-  /** Completes "the leader was ..." or "3 links were ...". */
+  /** The past participle for reports, which completes "the leader was ..." or "3 links were ...". */
   readonly done: string;
   /** Timeline labels for a member during the fault and at its end. */
   readonly state: string;
@@ -36,7 +36,7 @@ export interface FaultTraits {
   readonly startsLate?: boolean;
   /** A fault that replaces the member's pod may start during this one, and ends it. */
   readonly endsWithPod?: boolean;
-  /** An action changes the number of members, or their version one member at a time. */
+  /** The aspect that an action changes: the number of members, or their version (one member at a time). */
   readonly changes?: "membership" | "version";
   /** Timestamps that members report are wrong during the fault. */
   readonly shiftsClocks?: boolean;
@@ -51,7 +51,9 @@ export interface FaultDefinition<Fields extends Shape = Shape> extends FaultTrai
   readonly description: string;
   /** Fields in addition to the kind, the timing and the target. The search tries the `examples` of each field. */
   readonly fields: Fields;
-  /** The search tries rank 0 before rank 1, and an opt-in kind only if `break.with` lists it. */
+  /**
+   * The priority in the fault search. Rank 0 is tried before rank 1, and an opt-in kind only if `break.with` lists it.
+   */
   readonly search: { readonly rank: 0 | 1; readonly isOptIn?: boolean };
 }
 

@@ -8,43 +8,49 @@ export const faultTarget = z.union([
   z.strictObject({ role: z.string(), count: z.int().min(1) }),
   ordinalsSchema,
   ...placeSchemas,
-  // Results of older runs have one.
+  // Results of older runs store a single `ordinal`.
   z.strictObject({ ordinal: z.int().min(0) }).transform(({ ordinal }) => ({ ordinals: [ordinal] })),
 ]);
 
-/** Duration; absent for kinds that happen at once. */
+/** The duration of a fault, in milliseconds. Absent for instantaneous faults. */
 export const faultForMs = z.number().positive().optional();
 
 const observationSchema = z.strictObject({ atMs: z.number(), what: z.string() });
 
-/** Proof that a fault happened: what was asked, what was done, what was seen. Times are ms since 1970, conductor clock. */
+/**
+ * The evidence that a fault occurred: what was requested, done and observed. Times are Unix milliseconds on the
+ * conductor's clock.
+ */
 export const faultEvidenceSchema = z.strictObject({
   index: z.int().min(0),
   kind: z.enum(faultKinds),
-  /** Members that were meant; there for faults that hit members. A node or zone is replaced by its members when the fault acts. */
+  /** The targeted members, for member faults. A node or zone is replaced by its members when the fault is injected. */
   target: faultTarget.optional(),
-  /** The choice that was asked for, and the links that it came to; there for faults on links. */
+  /** The requested link selection, for link faults. */
   choice: linkChoiceSchema.optional(),
   shape: linkShapeSchema.optional(),
-  /** Absent for more than 40,000 links. */
+  /** The selected links. Absent for more than 40,000 links. */
   links: z.array(linkSchema).optional(),
   /** The same links in a compact form; absent in older results. */
   linkGroups: linkGroupsSchema.optional(),
-  /** When the links were as before again; null while they are not. */
+  /** The time when the links were restored, or null if they have not been. */
   healedAtMs: z.number().nullable().optional(),
   forMs: faultForMs,
   ...storedParameters,
-  /** Number of members that was asked for; there where members were changed. */
+  /** The requested number of members, for membership changes. */
   replicas: z.int().optional(),
-  /** Image that was asked for; there where members were upgraded. */
+  /** The requested image, for upgrades. */
   image: z.string().optional(),
-  /** The result of a request action at each member, shortened and without secrets. `members` is empty, since none is disturbed. */
+  /**
+   * The response of each member to a request action, truncated and with secrets redacted. `members` is empty for such
+   * an action, since no member is disrupted.
+   */
   answers: z.array(z.strictObject({ pod: z.string(), atMs: z.number(), ok: z.boolean(), text: z.string() })).optional(),
-  /** For a start at a block: its absolute height, and the highest head of any member at `actedAtMs`. */
+  /** For a block trigger: the absolute target height, and the highest head of any member at `actedAtMs`. */
   height: z.strictObject({ wanted: z.int(), seen: z.int().nullable() }).optional(),
   plannedAtMs: z.number(),
   actedAtMs: z.number().nullable(),
-  /** True only when what was asked for was seen to have happened. */
+  /** True only if the requested effect was observed. */
   applied: z.boolean(),
   /** The reason, when `applied` is false. */
   reason: z.string().optional(),
@@ -53,23 +59,26 @@ export const faultEvidenceSchema = z.strictObject({
       pod: z.string(),
       ordinal: z.int(),
       role: z.string(),
-      /** Empty where members were changed: they may have no pod before or afterwards. */
+      /** The pod's UID. Empty for membership changes, since the member may have no pod before or after the change. */
       uid: z.string(),
-      /** Its processes were ended by SIGKILL inside the pod; absent where the pod was only deleted. */
+      /** True if the member's processes were killed with SIGKILL inside the pod. Absent if the pod was only deleted. */
       crashed: z.boolean().optional(),
-      /** The claims on its volumes before and after it was wiped; null for one that was not seen again. */
+      /** The member's PersistentVolumeClaims before and after a wipe. `newUid` is null if no new claim was observed. */
       claims: z.array(z.strictObject({ name: z.string(), uid: z.string(), newUid: z.string().nullable() })).optional(),
-      /** From when it was stopped until it was allowed to start; null where not proved. Present if it was to be kept down. */
+      /**
+       * The period from the member's stop until it was allowed to start, for faults with a downtime. A time is null if
+       * it was not confirmed.
+       */
       down: z.strictObject({ fromMs: z.number().nullable(), untilMs: z.number().nullable() }).optional(),
-      /** Another fault crashed it, which ended this fault at `readyAtMs`. */
+      /** True if another fault crashed the member, which ended this fault at `readyAtMs`. */
       endedByCrash: z.boolean().optional(),
-      /** Its processes were stopped and resumed in the container they had; there for pauses only. */
+      /** True if the member's processes were stopped and resumed in the same container. Present only for pauses. */
       paused: z.boolean().optional(),
-      /** CPU limits of its slowed containers before the fault, in cores; null for no limit. */
+      /** The CPU requests and limits of the slowed containers before the fault, in cores. Null if unset. */
       cpu: z
         .array(z.strictObject({ container: z.string(), request: z.number().nullable(), limit: z.number().nullable() }))
         .optional(),
-      /** Differences of its processes' clocks from the true time, as these processes read them. */
+      /** The offsets of the member's clocks from the true time, as read by each process. */
       clocks: z
         .array(
           z.strictObject({
@@ -80,31 +89,38 @@ export const faultEvidenceSchema = z.strictObject({
           }),
         )
         .optional(),
-      /** Number of its calls that a disk fault hit. */
+      /** The number of the member's I/O calls that a disk fault affected. */
       calls: z.int().optional(),
-      /** Its volumes, and whether each was shut down and mounted anew. */
+      /** The member's volumes, and whether each was shut down and remounted. */
       volumes: z.array(z.strictObject({ name: z.string(), isCut: z.boolean() })).optional(),
-      /** Its damaged file. `before` and `after` are the file's sizes, or the values of the byte at `offset`, as read from the file. */
+      /**
+       * The corrupted file. `before` and `after` are its sizes, or the values of the byte at `offset`, as read from the
+       * file.
+       */
       damaged: z.strictObject({ path: z.string(), offset: z.int(), before: z.int(), after: z.int() }).optional(),
-      /** The reason that the kubelet gives for the end of its container; there where it was killed for memory. */
+      /** The container's termination reason from the kubelet, for out-of-memory faults. */
       ended: z.string().optional(),
-      /** The exit code of that container, and the OOM kills that the kernel counted for the pod; only cgroup v2 counts them. */
+      /** The container's exit code, and the number of OOM kills in the pod. Only cgroup v2 counts OOM kills. */
       exitCode: z.int().optional(),
       oomKills: z.int().optional(),
-      /** Restarts of its containers before the fault; there where it was slowed or killed for memory. */
+      /** The member's container restart count before the fault, for slowdowns and out-of-memory faults. */
       restarts: z.int().optional(),
       /**
-       * Killed: its processes were gone (the pod object was). Paused: it no longer answered. Slowed: its pod's status had
-       * the limit. Joining or leaving: it was asked to. Upgraded: it served no more.
+       * The time when the fault took effect. For a kill, the pod was gone. For a pause, the member stopped responding.
+       * For a slowdown, the pod status showed the limit. For a membership change, the member was told to join or leave.
+       * For an upgrade, the member stopped serving.
        */
       goneAtMs: z.number().nullable(),
-      /** There after a kill and an upgrade only. */
+      /** The UID of the replacement pod. Set only after a kill or an upgrade. */
       replacementUid: z.string().nullable(),
-      /** The replacement passed its readiness check; after a pause: it answered again; slowed: it had its CPU back; it had joined or left. */
+      /**
+       * The time when the member recovered: its replacement became ready, it responded again after a pause, its CPU
+       * limit was restored, or it finished joining or leaving.
+       */
       readyAtMs: z.number().nullable(),
     }),
   ),
-  /** The leader at the act, and the first other one after it; null where none was seen. */
+  /** The leader when the fault was injected, and the first different leader afterward. Null if none was observed. */
   leaderBefore: z.string().nullable(),
   leaderAfter: z.string().nullable(),
   leaderAfterAtMs: z.number().nullable(),
@@ -112,13 +128,16 @@ export const faultEvidenceSchema = z.strictObject({
 });
 export type FaultEvidence = z.output<typeof faultEvidenceSchema>;
 
-/** When a fault first affected a member: at the act, or before the load for members that start late. Null if it never did. */
+/**
+ * Returns when a fault first affected a member, or null if it never did. This is the injection time, or a time before
+ * the load for members that start late.
+ */
 export function startOfFault({ actedAtMs, members }: Pick<FaultEvidence, "actedAtMs" | "members">): number | null {
   const times = [actedAtMs, ...members.map(({ down }) => down?.fromMs)].flatMap((atMs) => atMs ?? []);
   return times.length === 0 ? null : Math.min(...times);
 }
 
-/** When all that a fault did was undone: links as before, members back. Null when that was not seen. */
+/** Returns when all links were restored or all members had recovered from a fault, or null if this was not observed. */
 export function endOfFault(fault: FaultEvidence): number | null {
   const { healedAtMs, members, answers } = fault;
   const ends =

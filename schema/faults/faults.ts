@@ -59,11 +59,11 @@ export type PlannedTarget =
 /** A target in the experiment file. */
 export type WrittenTarget = PlannedTarget | { readonly share: number };
 
-/** Number of members in a target. A node or zone has at least one. */
+/** Returns the number of members in a target. A node or zone counts as 1, its minimum. */
 export const countOfTarget = (target: PlannedTarget): number =>
   "ordinals" in target ? new Set(target.ordinals).size : "count" in target ? target.count : 1;
 
-/** Number of members in a share; at least one. */
+/** Returns the number of members in a share, which is at least 1. */
 export const countOfShare = (share: number, members: number): number => Math.max(1, Math.round(share * members));
 
 /** Actions run and are reported like faults, but cannot be listed under `faults`. */
@@ -108,7 +108,7 @@ export const memberFaultKinds = Object.keys(memberFaults) as [MemberFaultKind, .
 
 export const kindNeeds = (kind: FaultKind, need: FaultNeed): boolean =>
   faultTraits[kind].needs?.includes(need) === true;
-/** Kinds that every system supports. */
+/** The member fault kinds that every system supports. */
 export const usualFaults = memberFaultKinds.filter((one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"));
 /** Additional kinds for systems whose members have volumes. */
 export const volumeFaults = memberFaultKinds.filter((kind) => kindNeeds(kind, "volumes"));

@@ -10,7 +10,7 @@ type Roles = readonly [string, ...string[]];
 
 const share = z.number().min(0.001).max(1);
 
-/** Members at one end of the links, as written. */
+/** Returns the schema that selects the members at one end of the affected links. */
 const endSchema = (roles: Roles, validators?: Validators) =>
   z.union([
     z.strictObject({
@@ -34,7 +34,7 @@ const endSchema = (roles: Roles, validators?: Validators) =>
     ...placeSchemas,
   ]);
 
-/** The links that a fault affects, as written. */
+/** Returns the schema that selects the links that a fault affects. */
 const linksSchema = (roles: Roles, validators?: Validators) => {
   const end = endSchema(roles, validators);
   return z
@@ -157,14 +157,14 @@ function linkFault<Kind extends LinkFaultKind>(kind: Kind, links: ReturnType<typ
     .meta({ description: linkFaults[kind].description });
 }
 
-/** The schemas of all link faults, for a system with these roles. */
+/** Returns the schemas of all link faults for a system with the given roles. */
 export function linkFaultSchemas(roles: Roles, validators?: Validators) {
   type Schema = { [Kind in LinkFaultKind]: ReturnType<typeof linkFault<Kind>> }[LinkFaultKind];
   const links = linksSchema(roles, validators);
   return linkFaultKinds.map((kind) => linkFault(kind, links)) as unknown as [Schema, ...Schema[]];
 }
 
-/** The changes that a parsed fault makes to each of its links. */
+/** Returns the link shape that a parsed fault applies to each of its links. */
 export function shapeOf(fault: { readonly kind: LinkFaultKind; readonly [field: string]: unknown }): LinkShape {
   const definition: LinkFaultDefinition<z.core.$ZodShape> = linkFaults[fault.kind];
   return { ...plainLink, ...definition.shape(fault) };

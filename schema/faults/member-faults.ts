@@ -111,7 +111,7 @@ const power = define({
   search: { rank: 0, isOptIn: true }, // The network must be deployed with special volumes.
 });
 
-/** The smallest clock error that the agents can verify. */
+/** The smallest clock skew that the fault agents can verify. */
 const leastSkewMs = 10;
 
 const clock = define({
@@ -165,7 +165,7 @@ const disk = define({
     hangs: z.literal(true).optional().meta({ description: "Syncs and writes block until the fault ends." }),
   },
   stored: {
-    /** Numbers are delays in ms. */
+    /** Numeric values are delays in milliseconds. */
     disk: z.strictObject({
       sync: z.union([z.literal("fails"), z.number()]).optional(),
       writes: z.union([z.enum(["fails", "full"]), z.number()]).optional(),
@@ -215,7 +215,7 @@ const start = define({
   isAway: true,
   isReplaced: true,
   startsLate: true,
-  canLoseData: false, // The members are empty before the first write.
+  canLoseData: false, // The volumes are deleted before the first write.
   needs: ["volume-deletion", "pod-exec"],
   search: { rank: 1, isOptIn: true },
 });
@@ -253,8 +253,8 @@ const corrupt = define({
   label: ({ corrupt: planned }) => planned && (planned.damage === "flip" ? "flipped bit" : "truncated file"),
   canLoseData: true,
   needs: ["volumes", "pod-exec"],
-  search: { rank: 1, isOptIn: true }, // A member may rightly refuse to start afterwards.
+  search: { rank: 1, isOptIn: true }, // A correct member may refuse to start afterward.
 });
 
-/** Every fault that targets members. README.md describes how to add one. */
+/** All fault kinds that target members. README.md describes how to add one. */
 export const memberFaults = { kill, pause, slow, rewire, wipe, power, clock, disk, memory, start, corrupt };

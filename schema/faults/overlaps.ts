@@ -5,7 +5,10 @@ import { occurrences, type Repeat } from "./timing.ts";
 
 interface Fault {
   readonly kind: FaultKind;
-  /** Both in ms, after the measure phase began; `for` is absent if members restart at once. */
+  /**
+   * The start, relative to the measure phase, and the duration, in milliseconds. Without `for`, members restart
+   * immediately.
+   */
   readonly at: number;
   readonly for?: number | undefined;
   readonly repeat?: Repeat;
@@ -17,12 +20,12 @@ interface LinkFault {
   readonly links: unknown;
 }
 
-/** Minimum recovery time: a killed pod takes two seconds to terminate, and the kubelet as long to restore a limit. */
+/** The minimum recovery time. Terminating a killed pod and restoring a CPU limit each take two seconds. */
 const recoveryMs = 2_000;
 
 export const endOf = (fault: Pick<Fault, "at" | "for">): number => fault.at + (fault.for ?? 0) + recoveryMs;
 
-/** True if two faults overlap in time. */
+/** Returns true if two faults overlap in time. */
 export const overlap = (one: Pick<Fault, "at" | "for">, other: Pick<Fault, "at" | "for">): boolean =>
   one.at < endOf(other) && other.at < endOf(one);
 
@@ -31,21 +34,21 @@ const countOf = ({ target }: Fault, members: number): number =>
 
 const ordinalsOf = ({ target }: Fault): readonly number[] => ("ordinals" in target ? target.ordinals : []);
 
-/** The members that a fault hits on every cluster, by ordinal, or the name of its node or zone. */
+/** Returns what a fault is certain to hit on any cluster: member ordinals, or the name of its node or zone. */
 function certainlyHit(fault: Fault): readonly (number | string)[] {
   if (!isPlace(fault.target)) return ordinalsOf(fault);
   const [, which] = partsOf(fault.target);
   return [typeof which === "string" ? placeText(fault.target) : which.of];
 }
 
-/** A fault needs this long to be verified, before a crash may end it. */
+/** The time that a fault must last to be verified. Only then may a crash end it. */
 const verificationMs = 2_000;
 
-/** True if the second fault crashes a member in a way that ends the first. */
+/** Returns true if the second fault replaces a member's pod and thereby ends the first fault. */
 const ends = (first: Fault, { kind }: Fault): boolean =>
   faultTraits[first.kind].endsWithPod === true && faultTraits[kind].isReplaced === true;
 
-/** Rejects late starts that cannot be prepared before the load. */
+/** Returns a problem for each late start that cannot be prepared before the load. */
 export function lateStartProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
   let late = 0;
   return written.flatMap((fault, position) => {
@@ -68,9 +71,9 @@ export function lateStartProblems(written: readonly (Fault | LinkFault)[], membe
 }
 
 /**
- * Rejects faults that must overlap on one member: each would undo the other, so neither could be verified. Faults that
- * can choose among members avoid each other.
- * A crash may end a fault that has lasted long enough to be verified.
+ * Returns a problem for each fault that must overlap another fault on the same member. Each would undo the other, so
+ * neither could be verified. Faults that can choose among members avoid each other. A crash may end a fault that has
+ * lasted long enough to be verified.
  */
 export function meetingProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
   const faults = written.flatMap((fault, position) => {
@@ -78,7 +81,7 @@ export function meetingProblems(written: readonly (Fault | LinkFault)[], members
     if (faultTraits[fault.kind].startsLate) return { ...fault, at: -1, for: fault.at + 1, position };
     return occurrences(fault).map((one) => ({ ...one, position }));
   });
-  /** When `other` stops blocking `fault`. Once a crash has ended it on all its members, only that crash counts. */
+  /** Returns when `other` stops blocking `fault`. A crash of all members that `other` targets ends it early. */
   const freeAt = (other: Fault, fault: Fault): number => {
     if (ends(other, fault)) return other.at + verificationMs;
     const own = ordinalsOf(other);

@@ -15,7 +15,7 @@ const byOrDefault = by.optional().meta({
 });
 const blockCount = z.int().min(1).max(1_000_000_000_000);
 
-/** Blocks that a fault or an action may wait for. */
+/** The block triggers that can start a fault or an action. */
 export const blockEvents = [
   z.strictObject({
     height: blockCount.meta({
@@ -38,7 +38,7 @@ export type BlockEvent = { readonly height: number } | { readonly blocks: number
 export const isBlockEvent = (when: object | undefined): when is BlockEvent =>
   when !== undefined && ("height" in when || "blocks" in when);
 
-/** Events that a fault may wait for. */
+/** The event triggers that can start a fault. */
 const events = [
   z.strictObject({
     log: logPattern.meta({ description: "Start when a member logs a matching line.", examples: ["snapshot"] }),
@@ -63,7 +63,9 @@ const events = [
   ...blockEvents,
 ] as const;
 
-/** When a fault starts: after the measure phase began, so that warm-up can change without moving it. */
+/**
+ * The timing fields of a fault. Times are relative to the measure phase, so changing the warm-up does not move a fault.
+ */
 export const timing = {
   at: z
     .union([durationSchema({ max: "24h" }), ...events], {
@@ -95,28 +97,29 @@ type WithoutTime<Event> = Event extends unknown ? Omit<Event, "by"> : never;
 /** The event that a fault waits for. */
 export type AwaitedEvent = WithoutTime<Exclude<Written, number>>;
 
-/** A fault with the time that it starts at; for one that waits for an event, the latest. */
+/** A fault with a numeric start time. For an event-triggered fault, this is the deadline. */
 type Timed<Fault> = Fault extends { readonly at: infer At }
   ? Omit<Fault, "at"> & { readonly at: number; readonly when?: WithoutTime<Exclude<At, number>> }
   : never;
 
 export function withTime<Fault extends { readonly at: Written }>(fault: Fault): Timed<Fault> {
   const { at } = fault;
-  if (typeof at === "number") return fault as unknown as Timed<Fault>; // TypeScript does not follow a type that depends on a parameter
+  // TypeScript cannot narrow a conditional type that depends on a type parameter.
+  if (typeof at === "number") return fault as unknown as Timed<Fault>;
   const { by: latest = noDeadline, ...when } = at;
   return { ...fault, at: latest, when } as unknown as Timed<Fault>;
 }
 
-/** The time of an event without `by`, until {@link withDeadline} replaces it. */
+/** The placeholder deadline of an event without `by`, until {@link withDeadline} replaces it. */
 const noDeadline = Number.POSITIVE_INFINITY;
 
-/** Gives an event without `by` the latest start at which the fault still ends by `endMs`. */
+/** Sets the deadline of an event without `by` to the latest start at which the fault still ends by `endMs`. */
 export const withDeadline = <Fault extends { readonly at: number; readonly for?: number | undefined }>(
   fault: Fault,
   endMs: number,
 ): Fault => (fault.at === noDeadline ? { ...fault, at: Math.max(0, endMs - (fault.for ?? 0)) } : fault);
 
-/** A fault as often as it happens, each time with its own start. */
+/** Expands a repeating fault into its occurrences, each with its own start time. */
 export function occurrences<Fault extends { readonly at: number; readonly repeat?: Repeat }>(fault: Fault): Fault[] {
   const { every, times } = fault.repeat ?? { every: 0, times: 1 };
   return Array.from({ length: times }, (_, turn) => ({ ...fault, at: fault.at + turn * every }));

@@ -7,15 +7,15 @@ import { brotliCompressSync, constants } from "node:zlib";
 const importedTypes = /\bimport\s+type\b[^;"']*["'][^"']+["']/g;
 const imports = /\b(?:from|import)\s*\(?\s*["']([^"']+)["']/g;
 
-/** True for a module that imports nothing but modules of Node.js. */
+/** Returns true if a module imports only Node.js built-in modules. */
 export const standsAlone = (text: string): boolean =>
   [...text.replaceAll(importedTypes, "").matchAll(imports)].every(([, name = ""]) => isBuiltin(name));
 
 /**
- * One text of a module and all files and packages that it imports.
+ * Bundles a module and all files and packages that it imports into one source string.
  *
- * @param external Packages that are there where it runs
- * @throws Error when something that it imports is not there
+ * @param external Packages to exclude because they are available at run time
+ * @throws Error if an import cannot be resolved
  */
 export function bundledModule(file: string, external: readonly string[] = []): string {
   const rolldown = fileURLToPath(new URL("bin/cli.mjs", import.meta.resolve("rolldown/package.json")));
@@ -37,7 +37,7 @@ export function bundledModule(file: string, external: readonly string[] = []): s
  * It extracts to a file because bundled CommonJS code calls `createRequire(import.meta.url)`, which rejects data URLs.
  */
 export function compressedModule(code: string): string {
-  const params = { [constants.BROTLI_PARAM_QUALITY]: 9 }; // the default takes seconds per MiB
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 9 }; // The default quality takes seconds per MiB.
   return `import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { pathToFileURL } from "node:url";

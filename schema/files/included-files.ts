@@ -6,20 +6,20 @@ import { InputError, messageOf, refusal } from "../errors.ts";
 import { bundledModule, compressedModule, standsAlone } from "./bundled-module.ts";
 import { decodeText } from "./yaml-checks.ts";
 
-/** A ConfigMap holds no more. */
+/** The size limit of a ConfigMap. */
 const mostBytes = 2 ** 20;
-/** The ConfigMap with a connector's module also holds the run. */
+/** The size limit for a connector module. Its ConfigMap must also hold the run specification. */
 const mostOfModule = 512 * 2 ** 10;
-/** A larger bundle is refused without an attempt to compress it. */
+/** Larger bundles are rejected without an attempt to compress them. */
 const maxBundleBytes = 4 * 2 ** 20;
 
 /**
- * Puts the content of other files where a document names them, `connector: !file redis.ts`, and the absolute paths of the folders
- * and files that images are made of, `image: {build: ./node}`. Paths are relative to the document's own file.
+ * Inlines the files that a document includes (`connector: !file redis.ts`), and makes the paths of image sources
+ * absolute (`image: {build: ./node}`). Paths are relative to the document's file.
  *
- * @param locate Tells the line of an offset, for messages
- * @returns whether there were any
- * @throws InputError when one cannot be read, or is too large
+ * @param locate Returns the location of an offset, for error messages
+ * @returns Whether the document was changed
+ * @throws InputError if a file cannot be read or is too large
  */
 export function includeFiles(document: Document, file: string, locate: (offset: number) => string): boolean {
   let isChanged = false;
@@ -43,7 +43,8 @@ export function includeFiles(document: Document, file: string, locate: (offset: 
       const bytes = readIncluded(path, at);
       if (!isModule && !isUtf8(bytes)) return document.createNode({ base64: bytes.toString("base64") });
       node.value = isModule ? moduleIn(path, bytes, at) : bytes.toString();
-      node.type = bytes.includes("\r") ? "QUOTE_DOUBLE" : "BLOCK_LITERAL"; // where YAML would lose the line ends
+      // A block literal would lose carriage returns.
+      node.type = bytes.includes("\r") ? "QUOTE_DOUBLE" : "BLOCK_LITERAL";
       delete (node as Partial<Scalar>).tag;
       return undefined;
     },
@@ -78,7 +79,7 @@ function readIncluded(path: string, at: string): Buffer {
 const tooLarge = (path: string, bytes: number, at: string): InputError =>
   refusal(at, `${path} has ${bytes} bytes; the limit for !file is ${mostBytes}.`, intoImage);
 
-/** The text of a connector's module, with all that it imports. */
+/** Returns the source of a connector module, bundled with its imports and compressed if necessary. */
 function moduleIn(path: string, bytes: Buffer, at: string): string {
   try {
     const text = decodeText(bytes, path);

@@ -24,13 +24,13 @@ interface ParsedYaml {
 /** Length of the first prefix of a long text that is checked on its own. */
 const firstPrefix = 16_384;
 
-/** Errors that the end of a prefix can cause at an earlier position. */
+/** Returns true for errors that truncating the text can cause at an earlier position. */
 const isCausedByCut = ({ code, message }: YAMLParseError): boolean =>
   code === "TAG_RESOLVE_FAILED" || /end with a|closing|directives-end/.test(message);
 
 /**
  * Parses YAML and returns its errors. The parser cannot stop at an error, so growing prefixes of a long text are parsed
- * first: an error in the first half of a prefix ends the work.
+ * first. An error in the first half of a prefix ends parsing early.
  */
 export function parseYaml(text: string, options: Options = {}): ParsedYaml {
   for (let length = firstPrefix; length * 4 <= text.length; length *= 8) {
@@ -44,7 +44,7 @@ export function parseYaml(text: string, options: Options = {}): ParsedYaml {
 function parseAll(text: string, options: Options): ParsedYaml {
   const lines = new LineCounter();
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0; // capturing a stack for each of many errors costs more than parsing
+  Error.stackTraceLimit = 0; // Capturing a stack for each of many errors costs more than parsing.
   try {
     const parsed = parseAllDocuments(text, { ...options, prettyErrors: false, uniqueKeys: false, lineCounter: lines });
     const trees = "empty" in parsed ? [] : parsed;
@@ -55,7 +55,7 @@ function parseAll(text: string, options: Options): ParsedYaml {
   }
 }
 
-/** Replaces the parser's own check, which takes quadratic time. */
+/** Finds duplicate keys. This replaces the parser's built-in check, which takes quadratic time. */
 function duplicateKeys(tree: Document): YAMLParseError[] {
   const errors: YAMLParseError[] = [];
   visit(tree, {
@@ -101,11 +101,11 @@ export function yamlValue(text: string, file: string): unknown {
   }
 }
 
-/** Levels of lists and mappings inside each other, far more than any file needs. */
+/** The maximum nesting depth of lists and mappings, far more than any file needs. */
 const mostLevels = 500;
 
 /**
- * Looks for brackets and dashes that nest too deeply, before a parser spends minutes on them.
+ * Rejects brackets and dashes that are nested too deeply, which the parser would spend minutes on.
  *
  * @throws InputError
  */

@@ -1,4 +1,4 @@
 import { z } from "zod";
 
-/** A text; numbers and booleans are taken as it, since YAML makes them of `PORT: 8080` and `DEBUG: true`. */
+/** A string field that also accepts numbers and booleans, since YAML parses `PORT: 8080` and `DEBUG: true` as such. */
 export const plainText = z.union([z.string(), z.number(), z.boolean()]).transform(String);

@@ -1,15 +1,15 @@
 import { type JsonSchema, nodesAt } from "../json-schema.ts";
 import { bracedNumber, digitsLostIn } from "./exact-numbers.ts";
 
-/** True for what may stand where a `plainText` does. */
+/** Returns true if one of the JSON Schema nodes describes a `plainText` field. */
 export const takesPlainText = (nodes: readonly JsonSchema[]): boolean =>
   nodes.some(({ type }) => String(type) === "string,number,boolean");
 
 /**
- * Puts the text of the file in place of numbers and booleans where the schema takes a `plainText`: `01234` is no 1234. In a field
- * marked `exactNumbers`, a number that JavaScript would round keeps its digits.
+ * Restores the source text of numbers and booleans in `plainText` fields, so that `01234` does not become 1234. In a
+ * field marked `exactNumbers`, a number that JavaScript would round keeps its digits.
  *
- * @param texts The same as `value`, with the text of each number and boolean
+ * @param texts A copy of `value` in which each number and boolean is replaced by its source text
  * @param rounded Called for each integer that is rounded because its field holds a floating-point number
  */
 export function withTexts(

@@ -2,16 +2,16 @@ import { isMap, isNode, isPair, isSeq, type LineCounter } from "yaml";
 import { type Path, segmentsOf } from "../advice/zod-issues.ts";
 import type { Problem } from "../errors.ts";
 
-/** Tells where a path is: `file:line`, as precise as can be. */
+/** Returns the source location of a path as `file:line`, or as much of it as is known. */
 export type Locate = (path: Path) => string | undefined;
 
-/** A problem with the place of its path, which `segments` has where it may hold dots. */
+/** Adds the source location to a problem. Uses `segments`, if present, because keys in `path` may contain dots. */
 export function placed({ segments, ...problem }: Problem & { readonly segments?: Path }, locate: Locate): Problem {
   const at = locate(segments ?? segmentsOf(problem.path));
   return { ...problem, ...(at === undefined ? {} : { at }) };
 }
 
-/** Finds paths of a parsed YAML document by the line of their key, or of the nearest one above. */
+/** Returns a function that locates a path in a parsed YAML document by the line of its key or its nearest ancestor. */
 export function locateIn(contents: unknown, lines: LineCounter, file: string): Locate {
   return (path) => {
     for (let length = path.length; length >= 0; length -= 1) {
@@ -24,7 +24,7 @@ export function locateIn(contents: unknown, lines: LineCounter, file: string): L
   };
 }
 
-/** Offset of the key (or list item) a path ends at, in the parsed YAML tree. */
+/** Returns the source offset of the key or list item at a path in the parsed YAML tree. */
 function offsetOf(root: unknown, path: Path): number | undefined {
   let node = root;
   let start = isNode(root) ? root.range?.[0] : undefined;

@@ -1,19 +1,22 @@
 import { createReadStream } from "node:fs";
 import { messageOf, refusal } from "../errors.ts";
 
-/** Largest file that is read; the folder of a run has one with the content of all that an experiment includes. */
+/**
+ * The maximum size of a file to read. It allows for the experiment in a run folder, which has all included files
+ * inlined.
+ */
 const mostBytes = 16 * 2 ** 20;
 
-/** The name of a file that stands for standard input. */
+/** The file name that stands for standard input. */
 export const standardInput = "-";
 
-let input: Promise<Buffer> | undefined; // it can be read only once
+let input: Promise<Buffer> | undefined; // Standard input can be read only once.
 
 /**
- * Reads a file that a user names, or standard input.
+ * Reads a user-specified file, or standard input.
  *
- * @param example Path of a good one, for messages
- * @throws InputError when it cannot be read, or has too much to be meant
+ * @param example The path of a valid file, for error messages
+ * @throws InputError if the file cannot be read or is too large
  */
 export async function readTextFile(file: string, example: string): Promise<Buffer> {
   if (file === standardInput) {
@@ -27,7 +30,7 @@ export async function readTextFile(file: string, example: string): Promise<Buffe
   });
 }
 
-/** Reads no further than needed: a device or a pipe may have no end. */
+/** Reads a stream and fails as soon as it exceeds the size limit, since a device or a pipe may never end. */
 async function upToMost(stream: AsyncIterable<Buffer>, name: string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;

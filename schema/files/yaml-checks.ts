@@ -2,10 +2,10 @@ import type { LineCounter, YAMLParseError } from "yaml";
 import { formatProblem, type Problem, refusal } from "../errors.ts";
 
 /**
- * Text of a file in UTF-8, or in UTF-16 where a byte-order mark says so, as Windows saves it; lines end as on Unix. Files
- * that were joined may have a mark before each document.
+ * Decodes a file as UTF-8, or as UTF-16 if it has that byte-order mark, as files saved on Windows may. Converts line
+ * endings to LF, and removes the byte-order marks that concatenated files may have before each document.
  *
- * @throws InputError when it is in another encoding
+ * @throws InputError if the file has another encoding
  */
 export function decodeText(bytes: Uint8Array, file: string): string {
   const [first, second] = bytes;
@@ -21,7 +21,7 @@ export function decodeText(bytes: Uint8Array, file: string): string {
   }
 }
 
-/** Characters that look right and are not YAML, in the order of how sure it is that they are the cause. */
+/** Characters that look harmless but make YAML invalid, ordered from the most to the least certain cause. */
 const causes: readonly (readonly [RegExp, string, string])[] = [
   [/^ *\t[ \t]*\S/m, "this line is indented with a tab.", "Indent with spaces."],
   [
@@ -36,10 +36,13 @@ const causes: readonly (readonly [RegExp, string, string])[] = [
   ],
 ];
 
-/** Keys that Kubernetes resources and experiments begin with. */
+/** Matches the first key of a Kubernetes resource or an experiment. */
 const firstKey = /^["']?(apiVersion|schema)\b/;
 
-/** Reasons why a text is no YAML: what the parser says or, where a reader cannot see it, the character that caused it. */
+/**
+ * Converts YAML parser errors to problems. If a hard-to-see character is the likely cause, reports that character
+ * instead.
+ */
 export function yamlProblems(
   errors: readonly YAMLParseError[],
   { text, lines, file }: { readonly text: string; readonly lines: LineCounter; readonly file: string },
@@ -54,7 +57,7 @@ export function yamlProblems(
     const rule = "a second document starts inside the first.";
     return [{ at: at(joined.pos[0]), path: "", rule, fix: "Put a line of --- before it." }];
   }
-  // Later errors mostly follow from the first.
+  // Later errors are usually caused by the first one.
   const problems = errors
     .slice(0, 3)
     .map((error) => ({ at: at(error.pos[0]), path: "", rule: `not valid YAML: ${error.message}.` }));

@@ -17,7 +17,7 @@ import { includeFiles } from "./included-files.ts";
 import { parseYamlFile } from "./parse-yaml.ts";
 import { type Locate, locateIn } from "./source-positions.ts";
 
-/** Numbers are written back as they were read: `01234` stays that. */
+/** YAML tags that serialize numbers with their source text, so that `01234` stays `01234`. */
 const customTags = (tags: Tags): Tags =>
   tags.map((tag) => (typeof tag === "object" && /:(int|float)$/.test(tag.tag) ? keepingSource(tag as ScalarTag) : tag));
 
@@ -39,7 +39,10 @@ function keepLargeKeys(tree: Document): void {
   });
 }
 
-/** Returns a value whose numbers remember how they were written. `texts` is the same value with numbers as their source. */
+/**
+ * Returns a copy of a value whose numbers keep their source text. `texts` is the same value with each number as its
+ * source text.
+ */
 function withSources(value: unknown, texts: unknown): unknown {
   if (typeof value === "number") return Object.assign(new Scalar(value), { source: String(texts) });
   if (typeof value !== "object" || value === null) return value;
@@ -47,16 +50,16 @@ function withSources(value: unknown, texts: unknown): unknown {
   return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
 }
 
-/** Entries of a list, those that are left out included. */
+/** The maximum length of a list that `--set` can create, including skipped entries. */
 const longestList = 1_000;
 
 const options = { merge: true, prettyErrors: false, uniqueKeys: true, customTags } as const;
 
-/** One document of a YAML file. Its fields can be given other values. */
+/** One document of a YAML file, with support for overriding its fields. */
 export class YamlDocument {
   readonly file: string;
   readonly tree: Document;
-  /** The content of other files stands in it, where its own names them. */
+  /** True if included files were inlined or relative paths were resolved. */
   readonly includes: boolean;
   readonly #locate: Locate;
   readonly #changed: Path[] = [];
@@ -69,7 +72,7 @@ export class YamlDocument {
     keepLargeKeys(tree);
   }
 
-  /** Its content, with the values that aliases and merge keys stand for. */
+  /** The content of the document, with aliases and merge keys resolved. */
   get value(): unknown {
     try {
       return this.tree.toJS();
@@ -78,7 +81,7 @@ export class YamlDocument {
     }
   }
 
-  /** The same as {@link value}, with the text of each number and boolean as it was written. */
+  /** Like {@link value}, but with each number and boolean as its source text. */
   get texts(): unknown {
     const copy = this.tree.clone();
     visit(copy, {
@@ -96,16 +99,16 @@ export class YamlDocument {
     );
   }
 
-  /** Tells where a path is: the line in the file, or `--set` for a field with another value than the file has. */
+  /** Returns the location of a path: its line in the file, or `--set` if the field was overridden. */
   readonly locate: Locate = (path) =>
     this.#changed.some((changed) => changed.every((segment, depth) => segment === path[depth]))
       ? "--set"
       : this.#locate(path);
 
   /**
-   * Gives a field the value that a text would have there.
+   * Sets a field to the value of a YAML string.
    *
-   * @throws InputError when there can be no such field
+   * @throws InputError if the path or the value is invalid
    */
   set(path: Path, text: string): void {
     try {
@@ -130,7 +133,7 @@ export class YamlDocument {
     const before = this.tree.getIn(path, true);
     const value = written.contents;
     if (value !== null && !isAlias(value) && isNode(before) && !isAlias(before) && before.anchor !== undefined) {
-      value.anchor = before.anchor; // aliases of the field follow it, as they would in the file
+      value.anchor = before.anchor; // Aliases of the field get the new value, as they would in the file.
     }
     this.tree.setIn(path, value);
     includeFiles(this.tree, this.file, () => "--set");
@@ -138,7 +141,9 @@ export class YamlDocument {
     this.#changed.push(path);
   }
 
-  /** Copies parents of a field that are written elsewhere and stand here by an alias or a merge key. */
+  /**
+   * Replaces the ancestors of a field that come from an alias or a merge key with copies, so that they can be edited.
+   */
   #ownParents(path: Path): void {
     for (let depth = 1; depth < path.length; depth += 1) {
       const parent = path.slice(0, depth);
@@ -156,22 +161,22 @@ export class YamlDocument {
 }
 
 /**
- * The documents of a YAML file, without empty ones.
+ * Returns the non-empty documents of a YAML file.
  *
  * @param file Used in messages only.
- * @throws InputError when it is no YAML
+ * @throws InputError if the text is not valid YAML
  */
 export function readDocuments(text: string, file: string): YamlDocument[] {
   const { trees, lines } = parseYamlFile(text, file, options);
   return trees
     .filter(({ contents }) => !isScalar(contents) || contents.value !== null)
     .map((tree) => {
-      const locate = locateIn(tree.contents, lines, file); // before lines come in from elsewhere
+      const locate = locateIn(tree.contents, lines, file); // Do this before other files are inlined.
       const includes = includeFiles(tree, file, (offset) => `${file}:${lines.linePos(offset).line}`);
       return new YamlDocument(file, tree, locate, includes);
     });
 }
 
-/** Texts of documents as one file. */
+/** Joins YAML documents into one multi-document file. */
 export const joinDocuments = (texts: readonly string[]): string =>
   texts.length === 1 ? texts.join("") : texts.map((text) => `---\n${text.replace(/^---\n/, "")}`).join("");

@@ -75,7 +75,7 @@ export type AssembledImage = `custom__${string}`;
 /** Assemblies by the names of their images, for the experiments that this process has read. */
 const assemblies = new Map<string, Assembly>();
 
-/** The name of an assembly's image, which is the same in every checkout of a repository. */
+/** Registers an assembly and returns the name of its image. The name is the same in every checkout of a repository. */
 export function assembledImage({ pull, go, packages, conda, files = {} }: Assembly): AssembledImage | PackagesImage {
   const sources = Object.keys(files)
     .sort()
@@ -94,8 +94,8 @@ export function assembledImage({ pull, go, packages, conda, files = {} }: Assemb
 
 export const isAssembledImage = (name: string): name is AssembledImage => name.startsWith("custom__");
 
-/** The content of an image; undefined if this process has read no experiment that describes it. */
+/** Returns the assembly of an image, or undefined if this process has not read an experiment that describes it. */
 export const assemblyOf = (name: string): Assembly | undefined => assemblies.get(name);
 
-/** The name that `go install` gives a program: the last element of its path that is not a major version. */
+/** Returns the name that `go install` gives a program: the last element of its path that is not a major version. */
 export const goProgramName = (program: string): string => basename(program.replace(/(\/v([2-9]|[1-9]\d+))?@.*/, ""));

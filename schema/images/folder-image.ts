@@ -2,13 +2,15 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 
-/** Name of an image that is made of a folder of the user's with a Dockerfile: `folder__node-1f3a`. */
+/** The name of an image that is built from a user's folder with a Dockerfile: `folder__node-1f3a`. */
 export type FolderImage = `folder__${string}`;
 
-/** Folders by the names of their images. Whoever has such a name has read the experiment that names the folder. */
+/** Build folders by image name, for the experiments that this process has read. */
 const folders = new Map<string, string>();
 
-/** The image that is made of a folder. Its name is the same in every checkout of a repository. */
+/**
+ * Registers a build folder and returns the name of its image. The name is the same in every checkout of a repository.
+ */
 export function folderImage(path: string): FolderImage {
   const folder = resolve(path);
   const name = nameOf(placeOf(folder));
@@ -16,7 +18,7 @@ export function folderImage(path: string): FolderImage {
   return name;
 }
 
-/** The name that versions up to December 2026 gave an image: by the whole path of its folder. */
+/** Returns the image name that releases up to December 2026 used, which was derived from the folder's absolute path. */
 export function formerName(name: string): string {
   const folder = folders.get(name);
   return folder === undefined ? name : nameOf(folder);
@@ -25,14 +27,14 @@ export function formerName(name: string): string {
 const nameOf = (place: string): FolderImage =>
   `folder__${wordOf(place)}-${createHash("sha256").update(place).digest("hex").slice(0, 4)}`;
 
-/** The last element of a path, in the characters that an image name may have. */
+/** Returns the last element of a path, reduced to the characters that an image name allows. */
 export const wordOf = (path: string): string =>
   basename(path)
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, "-")
     .replaceAll(/^-|-$/g, "") || "root";
 
-/** Path of a folder in its git repository; the whole path where it is in none. */
+/** Returns a folder's path relative to its git repository, or its absolute path if it is not in a repository. */
 export function placeOf(folder: string): string {
   for (let top = folder; top !== dirname(top); top = dirname(top)) {
     if (existsSync(join(top, ".git"))) return relative(top, folder);
@@ -42,5 +44,5 @@ export function placeOf(folder: string): string {
 
 export const isFolderImage = (name: string): name is FolderImage => name.startsWith("folder__");
 
-/** The folder that an image is made of; undefined where no experiment has been read that names it. */
+/** Returns the build folder of an image, or undefined if this process has not read an experiment that names it. */
 export const folderOf = (name: FolderImage): string | undefined => folders.get(name);

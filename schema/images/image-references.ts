@@ -1,4 +1,4 @@
-/** References of the images a network section names itself, whatever it calls the parts they are for. */
+/** Returns the image references in all `image` fields of a `network` section, at any depth. */
 export function imagesNamedIn(section: unknown): string[] {
   if (typeof section !== "object" || section === null) return [];
   return Object.entries(section).flatMap(([key, value]) =>
@@ -6,7 +6,7 @@ export function imagesNamedIn(section: unknown): string[] {
   );
 }
 
-/** The section without them: what is the same whichever version of its programs is run. */
+/** Returns the section without its `image` fields, which leaves the settings that do not depend on the version. */
 export function withoutImages<Section>(section: Section): Section {
   return JSON.parse(JSON.stringify(section, (key, value: unknown) => (key === "image" ? undefined : value))) as Section;
 }

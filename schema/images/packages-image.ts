@@ -1,11 +1,11 @@
-/** Name of an image with packages of the distribution: `packages__etcd-server__curl`. */
+/** The name of an image that contains distribution packages: `packages__etcd-server__curl`. */
 export type PackagesImage = `packages__${string}`;
 
-/** The image that has these packages, and all that they need. */
+/** Returns the name of the image that contains the given packages and their dependencies. */
 export const packagesImage = (packages: readonly string[]): PackagesImage =>
   `packages__${[...new Set(packages)].sort().join("__")}`;
 
 export const isPackagesImage = (name: string): name is PackagesImage => name.startsWith("packages__");
 
-/** The packages in the name of an image. */
+/** Returns the packages listed in an image name. */
 export const packagesIn = (name: PackagesImage): string[] => name.split("__").slice(1);

@@ -3,7 +3,7 @@ import { InputError } from "../errors.ts";
 import { keysAt, writtenJsonSchema } from "../json-schema.ts";
 import { type Resource, schemas } from "./resources.ts";
 
-/** Resources that make one experiment. */
+/** The Keramik resources that make up one experiment. */
 export interface Chosen {
   readonly Network: Resource;
   readonly Simulation: Resource | undefined;
@@ -13,19 +13,21 @@ const kinds = ["Network", "Simulation"] as const;
 const fieldsOf = (kind: (typeof kinds)[number], section: string): string[] =>
   keysAt(writtenJsonSchema(schemas[kind]), [section]);
 
-/** The kind of resource that has a field, such as `spec.replicas`: a Network where both have one of that name. */
+/** Returns the resource kind that has a field, such as `spec.replicas`. If both kinds have it, returns Network. */
 function kindWith(path: string): (typeof kinds)[number] | undefined {
   const [section = "", field = ""] = segmentsOf(path).map(String);
   return kinds.find((kind) => fieldsOf(kind, section).includes(field));
 }
 
-/** True for a field of the Network, which keeps its value when another Simulation runs on it. */
+/**
+ * Returns true for a field of the Network. Such a field keeps its value when another Simulation runs on the network.
+ */
 export const isNetworkField = (path: string): boolean => kindWith(path) === "Network";
 
 /**
- * Gives fields other values than the files say.
+ * Overrides fields of the resources.
  *
- * @throws InputError for a field that none of the resources has
+ * @throws InputError if neither resource has a field
  */
 export function changeFields(chosen: Chosen, changes: Readonly<Record<string, string>>): void {
   for (const [path, text] of Object.entries(changes)) {

@@ -3,19 +3,19 @@ import { type CeramicScenario, type CeramicScenarioName, ceramicScenarios } from
 import type { KeramikGroup, KeramikNetwork } from "./network.ts";
 import type { KeramikSimulation } from "./simulation.ts";
 
-/** Keramik's resources as an experiment, as a user would write it. */
+/** The result of converting Keramik resources to an experiment in its input form. */
 export interface Converted {
   readonly written: Readonly<Record<string, unknown>>;
   readonly assumed: Assumed;
-  /** Places of Keramik's fields that mean nothing here, or something else. */
+  /** Warnings about Keramik fields that Orrery ignores or interprets differently. */
   readonly remarks: readonly Remark[];
-  /** Problems that no single field shows. */
+  /** Problems that involve several fields. */
   readonly problems: readonly Remark[];
 }
 
 /**
- * Fields that a file leaves open, and that keep the values they were deployed with: an earlier version may have had other
- * defaults. Paths in the experiment, by the names that records of data have for them.
+ * The fields that the file does not set. They keep their deployed values, because an earlier version may have had other
+ * defaults. Maps the name of each field in the stored-data record to its path in the experiment.
  */
 export type Assumed = Readonly<Record<string, string>>;
 
@@ -25,15 +25,15 @@ export interface Remark extends Problem {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Peers act for this long before they are judged; Keramik starts its users over as long. */
+/** The warm-up duration. Keramik ramps up its users over the same period. */
 const warmup = "10s";
-/** A request that takes longer has failed. */
+/** The request timeout. */
 const timeout = "30s";
-/** A write has to show at every peer within this. */
+/** The time within which a write must be visible on every peer. */
 const replicationDeadline = "30s";
-/** Keramik's own defaults where they differ from those of an experiment file. */
+/** Keramik's defaults that differ from those of an experiment file. */
 const defaults = { networkType: "local", storage: "10Gi", ephemeralStorage: "1Gi" };
-/** Limits of a container for which none are written. */
+/** The default resource limits of each container. */
 const limits = {
   ceramic: { cpu: "250m", memory: "1Gi" },
   postgres: { cpu: "250m", memory: "1Gi" },
@@ -42,10 +42,10 @@ const limits = {
 } as const;
 
 /**
- * An experiment of the system `ceramic` from Keramik's Network and, where there is one, Simulation.
+ * Converts a Keramik Network and an optional Simulation to an experiment for the `ceramic` system.
  *
- * The experiment has the Network's name, so that several Simulations run on one deployed network. `users` are per peer
- * where the run time is spelled `runTime`, and of all peers together where it is spelled `run_time`, as they were then.
+ * The experiment takes the Network's name, so that several Simulations can run on one deployed network. `users` is a
+ * count per peer if the Simulation uses `runTime`, and a total for all peers if it uses the legacy `run_time`.
  */
 export function convertKeramik(network: KeramikNetwork, simulation: KeramikSimulation | undefined): Converted {
   const { replicas } = network.spec;
@@ -70,7 +70,7 @@ export function convertKeramik(network: KeramikNetwork, simulation: KeramikSimul
   };
 }
 
-/** The groups of a network; one without any settings where none is written. */
+/** Returns the peer groups of a network, or one default group if the network specifies none. */
 function groupsIn({ ceramic }: KeramikNetwork["spec"]): readonly KeramikGroup[] {
   const written = [ceramic ?? []].flat();
   return written.length === 0 ? [{}] : written;
@@ -142,7 +142,7 @@ function groupOf(group: KeramikGroup, devMode: boolean, unwritten: UsualIpfs): F
 
 type GroupResources = Pick<NonNullable<KeramikGroup["ipfs"]>, "resourceLimits" | "storage" | "storageClass">;
 
-/** @param limit Applies where none is written; absent for no limit. */
+/** @param limit The default limits, used if the resource specifies none. Undefined means no limit. */
 function resourcesOf(
   { resourceLimits, storage, storageClass }: GroupResources,
   limit?: (typeof limits)[keyof typeof limits],
@@ -159,12 +159,15 @@ function resourcesOf(
   };
 }
 
-/** A quantity without a unit is bytes. */
+/** Adds the unit `B` to a quantity that has no unit. */
 function bytesOf(quantity: string | number | undefined): string | undefined {
   return quantity === undefined ? undefined : /^[\d.]+$/.test(String(quantity)) ? `${quantity}B` : String(quantity);
 }
 
-/** Keramik's own Prometheus, Jaeger and collector, and its runner's metrics, where a network asks for them. */
+/**
+ * Returns the `observe` settings that replace Keramik's Prometheus, Jaeger, collector and runner metrics, if the
+ * network enables monitoring.
+ */
 function watchingOf({ monitoring }: KeramikNetwork["spec"]): Fields {
   return monitoring?.namespaced === true ? { prometheus: true, traces: {}, goose: true } : {};
 }
@@ -174,7 +177,7 @@ interface Load {
   readonly observe: Fields;
 }
 
-/** Load for a Network without a Simulation. */
+/** Returns the default load for a Network without a Simulation. */
 function standIn(): Load {
   const { operations, parameters } = ceramicScenarios["ceramic-simple"];
   return {
@@ -226,11 +229,14 @@ function loadOf({ spec }: KeramikSimulation, peers: number): Load {
 
 const looksAtAnchors = (spec: KeramikSimulation["spec"]): boolean => spec.scenario === "ceramic-anchoring-benchmark";
 
-/** js-ceramic tells of documents; what goes to IPFS alone, nobody tells of. */
+/**
+ * Returns true if a scenario writes documents, which appear in js-ceramic's feed. Writes that go only to IPFS have no
+ * feed.
+ */
 const hasFeed = ({ operations }: CeramicScenario): boolean =>
   operations.create !== undefined || operations.update !== undefined;
 
-/** Problems of running the Simulation on the Network. */
+/** Returns the problems that prevent the Simulation from running on the Network. */
 function fitProblems({ metadata, spec: network }: KeramikNetwork, simulation: KeramikSimulation): Remark[] {
   const { metadata: own, spec } = simulation;
   const { replicas } = network;
@@ -277,7 +283,7 @@ const noSimulation: Remark = {
   fix: "Add a Simulation as another YAML document.",
 };
 
-/** Remarks on fields that mean nothing here, where they have a value; each with the reason. */
+/** Returns a warning, with its reason, for each ignored field that is set. */
 const readOver = (
   document: Remark["document"],
   fields: readonly (readonly [path: string, value: unknown, why: string])[],
@@ -336,15 +342,19 @@ function simulationRemarks(spec: KeramikSimulation["spec"]): Remark[] {
   ]);
 }
 
-/** The program that a group's `ipfs` names, in old and new spelling. */
+/** Returns the implementation that a group's `ipfs` field selects, in either the legacy or the current format. */
 export const programOf = ({ kind, rust }: NonNullable<KeramikGroup["ipfs"]>) =>
   kind ?? (rust === undefined ? "go" : "rust");
 
-/** The IPFS of groups that name none: ceramic-one as with Keramik, or kubo as well, where no image is pulled. */
+/**
+ * The IPFS implementation for groups that specify none. `either` means ceramic-one, as in Keramik, or kubo if the
+ * cluster cannot pull images.
+ */
 export type UsualIpfs = "rust" | "go" | "either";
 
 /**
- * The IPFS of groups that name none. Blocks need kubo, and events ceramic-one; peers of both kinds would not hear of each other.
+ * Chooses the IPFS implementation for groups that specify none. Block scenarios need kubo and event scenarios need
+ * ceramic-one. The two cannot be mixed, because their peers would not exchange data.
  */
 export function usualIpfs({ ceramic }: KeramikNetwork["spec"], simulation: KeramikSimulation | undefined): UsualIpfs {
   const scenario: CeramicScenario | undefined = ceramicScenarios[simulation?.spec.scenario as CeramicScenarioName];

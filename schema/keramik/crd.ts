@@ -3,13 +3,19 @@ import { networkSpecs } from "./network.ts";
 import { keramikVersion } from "./parts.ts";
 import { simulationSpecs } from "./simulation.ts";
 
-/** Spellings that a CRD accepts; a field that has two shapes is open in `both`. */
+/**
+ * The Keramik formats that a CRD can accept: current (`today`), legacy (`seed`) or `both`. With `both`, a field that
+ * has two shapes is not validated.
+ */
 export const spellings = ["both", "today", "seed"] as const;
 export type Spelling = (typeof spellings)[number];
 
 type Node = Readonly<Record<string, unknown>>;
 
-/** CustomResourceDefinitions (apiextensions.k8s.io/v1) of Keramik's Network and Simulation, made from their schemas. */
+/**
+ * Generates the CustomResourceDefinitions (apiextensions.k8s.io/v1) of Keramik's Network and Simulation from their
+ * schemas.
+ */
 export function customResourceDefinitions(spelling: Spelling): Node[] {
   return [
     definition("Network", "networks", "Cluster", networkSpecs[spelling]),
@@ -47,12 +53,12 @@ function definition(kind: string, plural: string, scope: "Cluster" | "Namespaced
   };
 }
 
-/** Keywords that a structural schema does not have; alternatives are told by `x-kubernetes-int-or-string`. */
+/** Keywords that a structural schema does not allow. `x-kubernetes-int-or-string` expresses alternatives instead. */
 const foreign = ["unit", "examples", "propertyNames", "anyOf"];
 
 /**
- * A schema as Kubernetes takes it. It says nothing about unknown fields, which the API server refuses (strict validation) or
- * drops by itself.
+ * Converts a zod schema to a Kubernetes structural schema. It does not forbid unknown fields, because the API server
+ * already rejects them (with strict validation) or prunes them.
  */
 function structural(spec: z.ZodType): Node {
   const { $schema: _, ...schema } = z.toJSONSchema(spec, {

@@ -2,9 +2,10 @@ import { InputError } from "../errors.ts";
 import { kindOf, type Resource } from "./resources.ts";
 
 /**
- * The network that a Simulation without a Network is for: Keramik has each in the namespace `keramik-<network>`.
+ * Returns the name of the network that a Simulation refers to if the resources contain no Network. Keramik deploys each
+ * network in the namespace `keramik-<network>`.
  *
- * @throws InputError when the Simulation names no such namespace
+ * @throws InputError if the Simulation has no such namespace
  */
 export function missingNetwork(resources: readonly Resource[]): string | undefined {
   const simulation = resources.find((resource) => kindOf(resource) === "Simulation");

@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { bootstrap, ceramicSpec, ignored, keramikVersion, metadata, nodeSelectorTerm } from "./parts.ts";
 
-/** Keramik's `Network.spec`. `ceramic` is a list today, and was one object. */
+/**
+ * The fields of Keramik's `Network.spec` except `ceramic`, which is a list in the current format and an object in the
+ * legacy format.
+ */
 const networkFields = {
   replicas: z
     .int()
@@ -37,7 +40,7 @@ const networkFields = {
 
 const groups = z.array(ceramicSpec).max(10);
 
-/** `Network.spec` by spelling: as it is written today, as Keramik's first version writes it, and both. */
+/** The schemas of `Network.spec` by format: current (`today`), Keramik's first version (`seed`), and `both`. */
 export const networkSpecs = {
   today: z.strictObject({ ...networkFields, ceramic: groups.optional() }),
   seed: z.strictObject({ ...networkFields, ceramic: ceramicSpec.optional() }),

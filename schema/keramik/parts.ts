@@ -45,7 +45,10 @@ const rust = z.strictObject({
 });
 const go = z.strictObject({ ...flavour, commands: z.array(z.string()).optional() });
 
-/** Settings of IPFS: today `rust: {...}` or `go: {...}`, once `kind: rust` with its fields beside it. */
+/**
+ * The IPFS settings: `rust: {...}` or `go: {...}` in the current format, or `kind: rust` with sibling fields in the
+ * legacy format.
+ */
 export const ipfs = z
   .strictObject({ kind: z.enum(["rust", "go"]).optional(), ...flavour, rust: rust.optional(), go: go.optional() })
   .superRefine((written, context) => {
@@ -95,7 +98,7 @@ export const bootstrap = z.strictObject({
     .meta({ description: "Fraction of peers that must be ready first.", "x-kubernetes-int-or-string": true }),
 });
 
-/** A section that means nothing here. */
+/** A section that Orrery accepts but ignores. */
 export const ignored = z.unknown().meta({ "x-kubernetes-preserve-unknown-fields": true });
 
 export const nodeSelectorTerm = z.strictObject({

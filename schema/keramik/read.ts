@@ -9,29 +9,31 @@ import { type Assumed, convertKeramik, type Remark } from "./convert.ts";
 import type { KeramikNetwork } from "./network.ts";
 import { type Kind, kindOf, type Resource, readAsKubernetes, schemas, textOf } from "./resources.ts";
 
-/** Keramik's resources as an experiment that is yet to be checked as one. */
+/** Keramik resources converted to an experiment that has not been validated yet. */
 export interface KeramikExperiment {
   readonly written: Readonly<Record<string, unknown>>;
   readonly assumed: Assumed;
-  /** The resources that it was made from, in YAML. */
+  /** The original resources, as YAML. */
   readonly source: string;
-  /** Their files, the Network's first. */
+  /** The files that contain the resources, starting with the Network's file. */
   readonly files: readonly string[];
   readonly warnings: readonly Problem[];
-  /** A problem of the experiment, told in the words and at the place of what it was made from. */
+  /**
+   * Translates a problem of the converted experiment to the field names and source location of the Keramik resource.
+   */
   readonly retell: (problem: Problem) => Problem;
 }
 
-/** A resource that is as its schema wants it. */
+/** A resource that has passed schema validation. */
 interface Checked<Value> {
   readonly value: Value;
   readonly locate: Locate;
 }
 
 /**
- * Reads a Network and at most one Simulation. A Simulation in a file of its own replaces the one in the Network's file.
+ * Reads a Network and at most one Simulation. A Simulation in a separate file replaces the one in the Network's file.
  *
- * @param changes Other values of fields, by path
+ * @param changes Field overrides, by path
  * @throws InputError with every problem found, each with file and line.
  */
 export function readKeramik(
@@ -85,13 +87,13 @@ function only([first, second]: readonly Resource[]): Resource | undefined {
   throw refusal(at, `it is a second ${second.kind}.`, fix);
 }
 
-/** Advice on resources that other tools read; files often hold them, too. */
+/** Hints for resource kinds that belong to other tools but often appear in the same files. */
 const otherTools: Readonly<Record<string, string>> = {
   Cluster: "Use --target kind.",
   LoadGenerator: "Write its load as a Simulation.",
 };
 
-/** Remarks on resources that are none of an experiment's business. */
+/** Returns the warning for a resource that the experiment does not use. */
 function readOver(resource: Resource, { Simulation }: Chosen): Problem {
   const kind = String(resource.kind ?? "document without a kind");
   const isOther = kindOf(resource) === undefined;
@@ -104,7 +106,7 @@ function readOver(resource: Resource, { Simulation }: Chosen): Problem {
   return placed({ path: isOther ? "kind" : "", rule, fix }, locateIn(resource));
 }
 
-/** @throws InputError with everything wrong in any of them */
+/** @throws InputError with all problems of both resources */
 function check(chosen: Chosen) {
   const problems: Problem[] = [];
   const read = <Value>(kind: Kind, schema: z.ZodType<Value>): Checked<Value> | undefined => {
@@ -129,7 +131,7 @@ const locateIn =
   (path) =>
     document.locate([...root, ...path]);
 
-/** Sections of an experiment and the fields they were made of. */
+/** Maps paths in the experiment to the Keramik fields that they were converted from. */
 const origins: readonly (readonly [RegExp, "network" | "simulation", (...found: string[]) => Path])[] = [
   [/^name$/, "network", () => ["metadata", "name"]],
   [/^network\.groups$/, "network", () => ["spec", "ceramic"]],
@@ -141,7 +143,7 @@ const origins: readonly (readonly [RegExp, "network" | "simulation", (...found: 
   [/^(workload|objectives|observe)/, "simulation", () => ["spec"]],
 ];
 
-/** A section's place in an experiment, as it may stand in the words of a problem. */
+/** Matches an experiment path in the message of a problem. */
 const sectionPath = /\b(?:network|workload|observe)(?:\.\w+|\[\d+\])+/g;
 
 function retell(problem: Problem, network: Checked<KeramikNetwork>, simulation: Checked<unknown> | undefined): Problem {
@@ -160,7 +162,9 @@ function retell(problem: Problem, network: Checked<KeramikNetwork>, simulation: 
   };
 }
 
-/** The field that a part of the experiment was made of; `ceramic` may be one group instead of a list. */
+/**
+ * Returns the Keramik field that an experiment path was converted from. `ceramic` may be one group instead of a list.
+ */
 function originOf(path: string, network: Checked<KeramikNetwork>) {
   const { ceramic } = network.value.spec;
   for (const [pattern, document, toPath] of origins) {

@@ -11,7 +11,10 @@ export type Kind = keyof typeof schemas;
 /** A Kubernetes resource in a YAML document. */
 export interface Resource {
   readonly document: YamlDocument;
-  /** Its place in the document: of a list, as `kubectl get` prints it, the entry. */
+  /**
+   * The path of the resource in the document. It points to a list item if the document is a list, as `kubectl get`
+   * prints it.
+   */
   readonly root: Path;
   readonly apiVersion: unknown;
   readonly kind: unknown;
@@ -34,23 +37,23 @@ export function resourcesIn(documents: readonly YamlDocument[]): Resource[] {
   });
 }
 
-/** True for Keramik's resources, and for the kind cluster of its README. */
+/** Returns true for Keramik's resources, and for the kind cluster configuration from Keramik's README. */
 export const isKeramik = ({ apiVersion, kind }: Resource): boolean =>
   /^(keramik\.3box\.io|kind\.x-k8s\.io)\//.test(String(apiVersion)) || (apiVersion === undefined && isKnown(kind));
 
-/** The kind of a resource that is read here. */
+/** Returns the kind of a Keramik resource, or undefined if Orrery does not read that kind. */
 export const kindOf = (resource: Resource): Kind | undefined =>
   isKeramik(resource) && isKnown(resource.kind) ? resource.kind : undefined;
 
 const isKnown = (kind: unknown): kind is Kind => typeof kind === "string" && Object.hasOwn(schemas, kind);
 
-/** A resource in YAML. */
+/** Serializes a resource as YAML. */
 export const textOf = ({ document, root }: Resource): string =>
   root.length === 0 ? String(document) : stringify(document.valueAt(root));
 
 /**
- * A resource's fields as Kubernetes takes them: those without a value are not there, and numbers among variables are texts
- * as they were written, such as 1.10.
+ * Returns a resource's fields as Kubernetes interprets them. Null fields are dropped, and numbers in `env` become
+ * strings with their source text, such as 1.10.
  */
 export function readAsKubernetes({ document, root }: Resource): unknown {
   const node = document.tree.getIn(root, true);

@@ -41,7 +41,7 @@ function unknownScenario(input: unknown): string {
 const runTime = minutes.meta({ description: "Duration of the load.", unit: "min" });
 const onceRunTime = "give the run time once, as runTime or, in the old spelling, as run_time";
 
-/** `Simulation.spec` by spelling, as for networks. */
+/** The schemas of `Simulation.spec` by format: current (`today`), Keramik's first version (`seed`), and `both`. */
 export const simulationSpecs = {
   today: z.strictObject({ ...simulationFields, runTime }),
   seed: z.strictObject({ ...simulationFields, run_time: runTime }),

@@ -1,13 +1,18 @@
 import type { Link, LinkGroups } from "./links.ts";
 
-/** Evidence lists links one by one up to this number, which covers every fault in a network of 200 members. */
+/**
+ * The maximum number of links that the evidence lists individually. This covers every fault in a network of 200
+ * members.
+ */
 const mostListed = 40_000;
 
 type Ends = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** A set of directed links. Pods of one group share their set of peers, so its size in memory is linear in the members. */
+/**
+ * A set of directed links. Pods in one group share one set of peers, so memory use is linear in the number of members.
+ */
 export class LinkSet {
-  /** Absent for a set that was made from a list. */
+  /** Undefined if the set was created from a list of links. */
   readonly groups: LinkGroups | undefined;
   readonly #receivers: Ends;
   readonly #senders: Ends;
@@ -46,7 +51,7 @@ export class LinkSet {
     return countOthers(this.#senders, pod) - countOthers(this.#except.senders, pod);
   }
 
-  /** Returns a key that is equal for pods that {@link spans} treats alike. */
+  /** Returns a key that is equal for pods that {@link spans} treats identically. */
   sideOf(pod: string): string {
     const receivers = this.#receivers.get(pod);
     const senders = this.#senders.get(pod);
@@ -55,12 +60,15 @@ export class LinkSet {
     return [receivers, senders].map((ends) => `${ends?.values().next().value}:${ends?.size}`).join();
   }
 
-  /** Like {@link has}, but for the sides of two pods: it ignores exceptions, and a pod may stand for others on its side. */
+  /**
+   * Like {@link has}, but compares only the groups of two pods. It ignores exceptions, so any pod can represent its
+   * group.
+   */
   spans(from: string, to: string): boolean {
     return this.#receivers.get(from)?.has(to) === true;
   }
 
-  /** Returns the senders whose link to a pod is left out although {@link spans} includes it. */
+  /** Returns the senders whose link to a pod is excluded although {@link spans} includes it. */
   exceptionsTo(pod: string): string[] {
     return [...(this.#except.senders.get(pod) ?? [])];
   }
@@ -95,7 +103,10 @@ interface OnLinks {
 
 const known = new WeakMap<object, LinkSet>();
 
-/** Returns the links that a fault was on. It is undefined for a fault of members, and before a fault has chosen its links. */
+/**
+ * Returns the links that a fault affected. Returns undefined for member faults, and before a link fault has selected
+ * its links.
+ */
 export function linksOf({ links, linkGroups }: OnLinks): LinkSet | undefined {
   const stored = linkGroups ?? links;
   if (stored === undefined) return undefined;
@@ -106,7 +117,10 @@ export function linksOf({ links, linkGroups }: OnLinks): LinkSet | undefined {
 
 export const isOnLinks = ({ links, linkGroups }: OnLinks): boolean => (linkGroups ?? links) !== undefined;
 
-/** Adds the list of single links to the evidence of a fault, unless it would be too long. The conductor itself keeps only the groups. */
+/**
+ * Adds the list of individual links to a fault's evidence, unless it would be too long. The conductor itself keeps only
+ * the groups.
+ */
 export function withLinkList<Fault extends OnLinks>(fault: Fault): Fault {
   const links = linksOf(fault);
   return links === undefined || links.size > mostListed ? fault : { ...fault, links: [...links] };

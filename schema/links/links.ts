@@ -2,40 +2,42 @@ import { z } from "zod";
 import { ordinalsSchema, placeSchemas } from "../placement/zones.ts";
 
 /**
- * Changes to packets on a link, in one direction, on top of what the cluster's own network does to them. A link goes
- * from one member's pod to another's; `{}` leaves it as it is.
+ * The changes applied to packets on a link, in addition to the behavior of the cluster network. A link is one direction
+ * from one member's pod to another's. `{}` leaves the link unchanged.
  */
 export const linkShapeSchema = z.strictObject({
-  /** One way; a round trip over two such links takes twice that. */
+  /** The one-way delay. A round trip over two such links takes twice as long. */
   delayMs: z.number().min(0).default(0),
-  /** Half the width of the range in which the delay of each packet lies. */
+  /** The maximum deviation of a packet's delay from `delayMs`, in either direction. */
   jitterMs: z.number().min(0).default(0),
-  /** The delay wanders slowly, so that no packet overtakes another; else each packet's is drawn anew. */
+  /**
+   * If true, the delay varies slowly, so that packets stay in order. Otherwise, each packet gets an independent delay.
+   */
   inOrder: z.boolean().default(false),
-  /** Shares of the packets, 0 to 1. */
+  /** The fractions of packets that are dropped, duplicated and reordered, from 0 to 1. */
   loss: z.number().min(0).max(1).default(0),
   duplicate: z.number().min(0).max(1).default(0),
   reorder: z.number().min(0).max(1).default(0),
-  /** Time by which reordered packets are held back. */
+  /** The additional delay of reordered packets. */
   reorderMs: z.number().min(0).default(0),
-  /** Null: unbounded. */
+  /** The bandwidth limit, or null for no limit. */
   bitsPerSecond: z.number().positive().nullable().default(null),
-  /** Nothing gets through. */
+  /** If true, all packets are dropped. */
   cut: z.boolean().default(false),
 });
 export type LinkShape = z.output<typeof linkShapeSchema>;
 
-/** A link that is as the cluster made it. */
+/** The shape that leaves a link unchanged. */
 export const plainLink: LinkShape = linkShapeSchema.parse({});
 
-/** True for links that nothing is done to. */
+/** Returns true if a shape leaves the link unchanged. */
 export const isPlain = (shape: LinkShape): boolean =>
   shape === plainLink ||
   Object.entries(plainLink).every(([key, value]) => key === "inOrder" || shape[key as keyof LinkShape] === value);
 
 /**
- * Several shapes on one link at once. Delays add up, and so do the variances of jitter; a packet gets through when no loss
- * takes it; the narrowest bandwidth counts.
+ * Combines several shapes on one link. Delays and jitter variances are summed, loss probabilities are treated as
+ * independent, and the lowest bandwidth applies.
  */
 export function combined(shapes: readonly LinkShape[]): LinkShape {
   if (shapes.length < 2) return shapes[0] ?? plainLink;
@@ -56,11 +58,14 @@ export function combined(shapes: readonly LinkShape[]): LinkShape {
   };
 }
 
-/** Properties that can be asked of a link, and measured. */
+/** The link properties that can be configured and measured. */
 export const linkAspects = ["cut", "delay", "jitter", "loss", "duplicates", "reordering", "bandwidth"] as const;
 export type LinkAspect = (typeof linkAspects)[number];
 
-/** Members at one end of links: those of a role, by ordinal, in a node or zone, a share of all drawn by the seed, or all that are not at the other end. */
+/**
+ * Selects the members at one end of links: by role, by ordinal, by node or zone, as a seeded random share, or as all
+ * members that are not at the other end.
+ */
 const linkEnd = z.union([
   z.strictObject({ role: z.string(), count: z.int().min(1).optional() }),
   ordinalsSchema,
@@ -70,10 +75,10 @@ const linkEnd = z.union([
 ]);
 export type LinkEnd = z.output<typeof linkEnd>;
 
-/** Ways to name links without naming members. */
+/** The predefined patterns that select links without naming members. */
 export const linkPatterns = ["all", "halves", "bridge", "ring"] as const;
 
-/** The links a fault is on, as the run spec has them; members are chosen when the fault starts. */
+/** The link selection of a fault in the run specification. Members are chosen when the fault starts. */
 export const linkChoiceSchema = z.union([
   z.enum(linkPatterns),
   z.strictObject({ isolate: linkEnd }),
@@ -82,7 +87,7 @@ export const linkChoiceSchema = z.union([
 ]);
 export type LinkChoice = z.output<typeof linkChoiceSchema>;
 
-/** One link by the pods at its ends. */
+/** One directed link, identified by its two pods. */
 export const linkSchema = z.strictObject({ from: z.string(), to: z.string() });
 export type Link = z.output<typeof linkSchema>;
 
@@ -99,40 +104,43 @@ const percentiles = z.strictObject({ p5: z.number(), p50: z.number(), p95: z.num
 
 /** Measurements of one link in one period. */
 const measuredLink = linkSchema.extend({
-  /** The changes asked for; absent for links that were to be left alone. */
+  /** The requested shape. Absent for links that should be unchanged. */
   shape: linkShapeSchema.optional(),
   sent: z.int().min(0),
-  /** Each packet once. */
+  /** The number of distinct packets received. */
   received: z.int().min(0),
   duplicates: z.int().min(0),
-  /** Packets that came after one sent later. */
+  /** The number of packets that arrived out of order. */
   late: z.int().min(0),
-  /** Share of the packets that came half of `reorderMs` or more behind the others; there for links that were to have some. */
+  /**
+   * The fraction of packets that were delayed by at least half of `reorderMs` relative to the others. Present only if
+   * reordering was requested.
+   */
   heldBack: z.number().min(0).max(1).optional(),
-  /** One way, with the difference of both nodes' clocks in it; null when nothing came. */
+  /** The one-way delay, including the clock offset between the two nodes. Null if no packet arrived. */
   delayMs: percentiles.nullable(),
-  /** Median of back-to-back packets; null where none were sent or came. */
+  /** The median bandwidth measured with back-to-back packets. Null if none were sent or received. */
   bitsPerSecond: z.number().nullable(),
 });
 export type MeasuredLink = z.output<typeof measuredLink>;
 
-/** A program that can change links in the place of Orrery's own agents. */
+/** An external program that can shape links instead of Orrery's fault agents. */
 export const linkChanger = z.literal("Chaos Mesh");
 
-/** Proof of what the run's network was like: probes between members' pods, and the agents' own accounts. */
+/** The evidence of the network conditions during a run: probes between member pods, and the agents' reports. */
 export const networkEvidenceSchema = z.strictObject({
-  /** The program that changed the links, where it was not Orrery's own agents. */
+  /** The program that shaped the links. Absent if Orrery's fault agents did. */
   changedBy: linkChanger.optional(),
-  /** In turn; each lasts while no link is changed. Times are ms since 1970 on the conductor's clock. */
+  /** Consecutive periods during which no link changed. Times are Unix milliseconds on the conductor's clock. */
   periods: z.array(
     z.strictObject({
       fromAtMs: z.number(),
       toAtMs: z.number(),
-      /** Indexes of the faults that were on links then. */
+      /** The indexes of the link faults that were active in this period. */
       faults: z.array(z.int().min(0)),
       /**
-       * UIDs of the members' pods whose links were measured, by name: none changes in a period. Absent in older results, where
-       * some probes went to pods that were gone.
+       * The UIDs of the measured member pods, by pod name. They do not change within a period. Absent in older results,
+       * in which some probes targeted deleted pods.
        */
       pods: z.record(z.string(), z.string()).optional(),
       links: z.array(measuredLink),
@@ -146,19 +154,19 @@ export const networkEvidenceSchema = z.strictObject({
       overrun: z.int().min(0),
     }),
   ),
-  /** All rules were seen gone when the run ended. */
+  /** True if all shaping rules were confirmed to be removed when the run ended. */
   undisturbed: z.boolean(),
-  /** Reasons why links may not have been as asked for, e.g. an agent that was away. */
+  /** Reasons why links may not have had the requested shape, such as an unavailable agent. */
   problems: z.array(z.strictObject({ atMs: z.number(), what: z.string() })),
 });
 export type NetworkEvidence = z.output<typeof networkEvidenceSchema>;
 
-/** Shapes of all links of a run by the regions that members are in. */
+/** The shapes of all links in a run, determined by the regions of the members. */
 export const linkProfileSchema = z.strictObject({
   name: z.string(),
-  /** Region by pod. */
+  /** The region of each pod. */
   regions: z.record(z.string(), z.string()),
-  /** By region of the sender, then of the receiver. */
+  /** The link shapes, keyed by the sender's region and then the receiver's region. */
   shapes: z.record(z.string(), z.record(z.string(), linkShapeSchema)),
 });
 export type LinkProfile = z.output<typeof linkProfileSchema>;

@@ -4,18 +4,18 @@ import type { LinkChoice, LinkEnd } from "./links.ts";
 
 interface Network {
   readonly members: number;
-  /** Most members that can hold each role at one time. */
+  /** The maximum number of members that can hold each role at the same time. */
   readonly holders: Readonly<Record<string, number>>;
 }
 
-/** Fewest members with which a pattern names any link. */
+/** The minimum number of members that each pattern needs to select any link. */
 const fewest = { all: 2, halves: 2, bridge: 3, ring: 4 } as const;
 
-/** Refuses links that a network does not have. */
+/** Returns the problems of a link selection that does not fit the network. */
 export function linkProblems(links: LinkChoice, network: Network, path: string): Finding[] {
   const { members } = network;
   if (members < 2) {
-    const owner = path.replace("].links", "]"); // a whole fault, or the links of the network
+    const owner = path.replace("].links", "]"); // This is the entire fault, or `network.links`.
     return [{ path, rule: "the network has one member, so there are no links.", fix: { [owner]: null } }];
   }
   if (typeof links === "string") {
@@ -41,14 +41,14 @@ export function linkProblems(links: LinkChoice, network: Network, path: string):
   return problems;
 }
 
-/** Most members that an end can stand for. */
+/** Returns the maximum number of members that a link end can select. */
 function namedBy(end: LinkEnd, { members, holders }: Network): number {
   if (end === "others" || isPlace(end)) return 0;
   if ("ordinals" in end) return new Set(end.ordinals).size;
   return "share" in end ? Math.round(end.share * members) : (end.count ?? holders[end.role] ?? 0);
 }
 
-/** Refuses members that a network does not have. */
+/** Returns the problems of a member selection that does not fit the network. */
 export function memberProblems(
   chosen: Exclude<LinkEnd, "others">,
   { members, holders }: Network,

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { type LinkProfile, type LinkShape, plainLink } from "./links.ts";
 
-/** Shapes of links by the regions of their ends; members take the regions in turn. */
+/** A profile that defines link shapes by the regions at both ends. Members are assigned to the regions round-robin. */
 interface Regions {
   readonly regions: readonly [string, ...string[]];
   /** The shape of a link from one region to another, or within one. */
@@ -9,9 +9,10 @@ interface Regions {
 }
 
 /**
- * Median round trips between regions of a cloud, in ms: each region to those above it. From Microsoft's "Azure network
- * round-trip latency statistics" of 2 July 2026, the mean of both directions. Regions in order: East US, West Europe,
- * Southeast Asia, Brazil South, Australia East, South Africa North, West US, Japan East, Central India, UAE North.
+ * Median round-trip times between cloud regions, in milliseconds, from each region to those listed above it. The values
+ * are the mean of both directions in Microsoft's "Azure network round-trip latency statistics" of 2 July 2026. Regions
+ * in order: East US, West Europe, Southeast Asia, Brazil South, Australia East, South Africa North, West US, Japan
+ * East, Central India, UAE North.
  */
 const roundTripsMs = {
   virginia: [],
@@ -28,7 +29,7 @@ const roundTripsMs = {
 
 const places = Object.keys(roundTripsMs) as [keyof typeof roundTripsMs, ...(keyof typeof roundTripsMs)[]];
 
-/** A link has half of the round trip. */
+/** Returns the shape of a link between two cloud regions. Its delay is half of the round-trip time. */
 function betweenPlaces(from: string, to: string): LinkShape {
   const [upper = 0, lower = 0] = places.flatMap((place, index) => (place === from || place === to ? index : []));
   const roundTripMs = Object.values<readonly number[]>(roundTripsMs)[lower]?.[upper] ?? 0;
@@ -36,8 +37,8 @@ function betweenPlaces(from: string, to: string): LinkShape {
 }
 
 /**
- * Every member is behind an access network of the same kind. A link crosses two of them, each for half a round trip, so
- * its delay is one whole round trip of such a network, and its bandwidth is that of the sender's uplink.
+ * Returns a profile in which every member is behind the same kind of access network. A link crosses two such networks,
+ * each for half a round trip, so its delay is one full round trip. Its bandwidth is that of the sender's uplink.
  */
 const behind = (access: string, shape: Partial<LinkShape>): Regions => ({
   regions: [access],
@@ -50,14 +51,14 @@ const profiles = {
     shape: (from, to) => ({ ...plainLink, delayMs: from === to ? 0 : 40 }),
   },
   world: { regions: places, shape: betweenPlaces },
-  // Sui and others, "Characterizing and Improving WiFi Latency", MobiSys 2016: 47,000 devices of a campus, median 3 ms.
-  // One packet in ten took 20 ms and more there; that is not in this shape.
+  // Sui et al., "Characterizing and Improving WiFi Latency", MobiSys 2016: a median of 3 ms over 47,000 campus devices.
+  // One packet in ten took 20 ms or more, which this shape does not model.
   wifi: behind("wifi", { delayMs: 3, jitterMs: 3 }),
   // Ofcom, tests of 4G in five British cities in late 2014: round trip 53 ms, 48 to 60 by operator, uplink 13.6 Mbit/s.
   lte: behind("lte", { delayMs: 53, jitterMs: 6, bitsPerSecond: 13.6e6 }),
-  // Starlink. Round trip 50 ms, half of them within 10 ms of it: "Fact checking Starlink's performance figures", APNIC blog,
-  // November 2022. Loss 0.7 % at each end, uplink 18 Mbit/s: medians of the data published with "LEO Satellite vs. Cellular
-  // Networks", CoNEXT 2023.
+  // Starlink. The median round trip is 50 ms, and half of the samples are within 10 ms of it ("Fact checking Starlink's
+  // performance figures", APNIC blog, November 2022). The loss of 0.7 % at each end and the uplink of 18 Mbit/s are
+  // medians of the data published with "LEO Satellite vs. Cellular Networks", CoNEXT 2023.
   satellite: behind("satellite", { delayMs: 50, jitterMs: 20, loss: 0.014, bitsPerSecond: 18e6 }),
 } as const satisfies Readonly<Record<string, Regions>>;
 
@@ -76,7 +77,7 @@ export const networkLinks = z
   .optional()
   .meta({ description: "Shape of the links between members; absent means as the cluster's own network is." });
 
-/** The shapes that a profile gives the links of these pods. */
+/** Returns the link shapes that a profile assigns to the given pods. */
 export function planProfile(name: ProfileName, pods: readonly string[]): LinkProfile {
   const { regions, shape }: Regions = profiles[name];
   const used = regions.slice(0, Math.min(regions.length, pods.length));

@@ -12,10 +12,10 @@ const escapeSequences =
 const controls = /[\x00-\x1f\x7f-\x9f]/g;
 
 /**
- * Returns a log line as `orrery logs` prints it and as patterns see it: without escape sequences and final carriage returns, and with a
- * space for every other control character.
+ * Returns a log line as `orrery logs` prints it and as patterns see it: without escape sequences and trailing carriage
+ * returns, and with a space for every other control character.
  *
- * @param kept Control characters that stay as they are
+ * @param kept The control characters to preserve
  */
 export function visibleText(line: string, kept = ""): string {
   if (line.search(controls) < 0) return line;
@@ -29,13 +29,14 @@ const colorCode =
   /(?:\\\[(?:[\d;]|\\d|\[[\d;\\d-]+\])(?:[\d;*+?]|\\d|\[[\d;\\d-]+\])*|;[39]\d)m(?!s\b|\\?\])|\b[39][0-7]m[A-Z]/;
 
 /**
- * Compiles a pattern for log lines as the member wrote them. It is matched against their visible text, except that a pattern sees the
- * tabs or carriage returns that it names, and the raw line if it names a color code or another control character.
+ * Compiles a pattern into a test for raw log lines. The pattern is matched against the visible text of a line. Tabs and
+ * carriage returns are preserved if the pattern contains them. If it contains a color code or another control
+ * character, it is matched against the raw line.
  *
- * @returns a test, to be called within `withTimeLimit`
+ * @returns A predicate, to be called within `withTimeLimit`
  */
 export function lineMatcher(source: string): (line: string) => boolean {
-  const { test } = compilePattern(source, true); // an experiment that is not recorded has been validated
+  const { test } = compilePattern(source, true); // Patterns of new experiments have already been validated.
   const tokens = tokenize(source);
   const named = tokens.map((token) => String.fromCharCode(Math.min(codeOf(token) ?? 32, 0xff))).join("");
   const kept = named.match(controls)?.join("") ?? "";

@@ -1,14 +1,17 @@
 import { z } from "zod";
 
-/** A regular expression for lines of a log. log-problems.ts checks its syntax, so that recorded runs stay readable. */
+/**
+ * A regular expression for log lines. Its syntax is checked separately, in problems.ts, so that past runs stay
+ * readable.
+ */
 export const logPattern = z.string().min(1).max(1_000);
 
-/** Name of an objective on lines that a pattern finds. */
+/** Returns the metric name of a `log` objective with the given pattern. */
 export const logMetric = (pattern: string): string => `log /${pattern}/`;
 
-/** A line of `logs.jsonl`, which has what the members wrote in a run as JSON, in the order in which it came. */
+/** One line of `logs.jsonl`, which holds the member logs of a run in the order received. */
 export const logLineSchema = z.strictObject({
-  /** ms since 1970, on the clock of the member's node. */
+  /** Unix milliseconds on the clock of the member's node. */
   atMs: z.number(),
   pod: z.string(),
   container: z.string(),
@@ -19,10 +22,10 @@ export type LogLine = z.output<typeof logLineSchema>;
 /** Name of the file in a run's folder. */
 export const logFile = "logs.jsonl";
 
-/** The most that is kept of a run. */
+/** The maximum size of the logs stored for one run. */
 export const logLimitBytes = 64 * 2 ** 20;
 
-/** True for experiments whose members' lines are kept. */
+/** Returns true if an experiment needs its member logs to be stored. */
 export const keepsLogs = ({ objectives, faults, observe }: Logging): boolean =>
   observe.logs === true ||
   objectives.some(({ log }) => log !== undefined) ||

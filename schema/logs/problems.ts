@@ -10,7 +10,7 @@ const patternsIn = ({ objectives, faults }: Experiment): (readonly [path: string
   ),
 ];
 
-/** Refuses log patterns that are malformed or cannot match what their author intended. */
+/** Returns a problem for each log pattern that is malformed or cannot match what its author intended. */
 export const logProblems = (experiment: Experiment): Finding[] =>
   patternsIn(experiment).flatMap(([path, pattern]) => {
     const { message, spelling } = logPatternError(pattern) ?? {};
@@ -20,7 +20,7 @@ export const logProblems = (experiment: Experiment): Finding[] =>
     return { path, rule: `the pattern cannot be used: ${message}.`, fix };
   });
 
-/** Warns about log patterns that are valid, but probably mean something else to their author. */
+/** Returns a warning for each log pattern that is valid but probably does not mean what its author intended. */
 export const logWarnings = (experiment: Experiment): Finding[] =>
   patternsIn(experiment).flatMap(([path, pattern]): Finding[] => {
     if (hasEmptyAlternative(pattern)) {

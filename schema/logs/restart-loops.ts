@@ -1,4 +1,7 @@
-/** A program that a shell loop or a supervisor restarts crashes without its container ending, so Kubernetes counts no restart. */
+/**
+ * If a shell loop or a supervisor restarts a crashed program, the container keeps running and Kubernetes counts no
+ * restart.
+ */
 import type { Finding } from "../advice/fixes.ts";
 
 export const hiddenRestartsRule =
@@ -15,7 +18,7 @@ const idle = /^(?:\s|;|(?:sleep|echo|printf|date|wait|true|:)(?![\w-])[^;\n]*(?=
 
 function restartsProgram(script: string): boolean {
   const hasLoop = [...script.matchAll(loops)].some(([, condition, body = "", after = ""]) =>
-    // A conditional loop that other commands follow waits for something, and so does a loop with `break`.
+    // A loop only waits for something if it has a `break`, or if it has a condition and other commands follow it.
     condition === undefined ? !idle.test(body) && !/\bbreak\b/.test(body) : /^[\s;]*$/.test(after),
   );
   return hasLoop || supervisors.test(script);

@@ -1,51 +1,60 @@
 import { z } from "zod";
 
-/** Values of the label `app.kubernetes.io/component` of all pods of a network, those that answer no operations included. */
+/** The `app.kubernetes.io/component` label value of all pods of a network, including those that serve no operations. */
 export const networkComponent = "network";
-/** Selects these pods and their volume claims. */
+/** The label selector for a network's pods and their volume claims. */
 export const networkSelector = `app.kubernetes.io/component=${networkComponent}`;
 
 /** The largest number of members of a custom, dht or mesh network. */
 export const mostPods = 1_000;
 
-/** Labels of StatefulSets whose members a run has given another version than the stack's, until the next deployment. */
+/**
+ * The labels of a StatefulSet that a run has upgraded to a version other than the stack's. They remain until the next
+ * deployment.
+ */
 export const upgradedLabels = { "app.kubernetes.io/managed-by": "conductor" };
 
 /**
- * A pod of the network as the conductor saw it, from the arrival of the last driver until all were done. Where another pod
- * took its place, each has a record. Times are ms since 1970 on the conductor's clock.
+ * A network pod as the conductor observed it, from when the last worker joined until all workers finished. A
+ * replacement pod has a separate record. Times are Unix milliseconds on the conductor's clock.
  */
 export const podRecordSchema = z.strictObject({
   pod: z.string(),
   uid: z.string(),
   node: z.string().nullable(),
-  /** Name of the settings that Kubernetes made it from: another image, CPU or variable gives another. */
+  /** The pod's controller revision, which changes with its image, CPU settings or environment. */
   revision: z.string().nullable(),
   containers: z.array(
     z.strictObject({
       name: z.string(),
       image: z.string(),
-      /** Null until it was pulled. */
+      /** Null until the image has been pulled. */
       digest: z.string().nullable(),
-      /** Number of times it had ended before the conductor first saw it. */
+      /** The number of times that the container had terminated before the conductor first observed it. */
       endedBefore: z.int().min(0),
     }),
   ),
   seenAtMs: z.number(),
-  /** When it was first seen ready; null for never. */
+  /** The time when the pod was first observed to be ready, or null if it never was. */
   readyAtMs: z.number().nullable(),
-  /** When it was to end or was gone, and why if Kubernetes says so; null while it was there. */
+  /**
+   * The time when the pod was terminating or deleted, and the reason if Kubernetes reports one. Null while the pod
+   * exists.
+   */
   goneAtMs: z.number().nullable(),
   goneBecause: z.string().nullable(),
-  /** The scheduler's reason for finding no node, and when it found one after all. Absent if the pod never had to wait. */
+  /**
+   * The scheduler's reason for finding no node, and the time when the pod was finally scheduled. Absent if the pod
+   * never had to wait.
+   */
   unschedulable: z.strictObject({ reason: z.string(), untilMs: z.number().nullable() }).optional(),
-  /** Ends of its containers while the pod stayed; Kubernetes starts them again. */
+  /** The container terminations within this pod. Kubernetes restarts such containers. */
   ends: z.array(
     z.strictObject({
       container: z.string(),
       atMs: z.number(),
       exitCode: z.int(),
-      /** In one word of Kubernetes: `Error`, `OOMKilled`, `Completed`. */
+      /** The termination reason from Kubernetes, such as `Error`, `OOMKilled` or `Completed`. */
       reason: z.string(),
     }),
   ),
@@ -54,7 +63,7 @@ export type PodRecord = z.output<typeof podRecordSchema>;
 
 export const watchedPodsSchema = z.strictObject({
   pods: z.array(podRecordSchema),
-  /** The reason why the conductor may have missed something; absent when it saw all. */
+  /** The reason why the conductor may have missed pod events. Absent if it observed all of them. */
   problem: z.string().optional(),
 });
 export type WatchedPods = z.output<typeof watchedPodsSchema>;

@@ -10,16 +10,21 @@ export const setupRecordName = "stored-setup";
 /** The Secrets that store the archive of the result, in order. Kubernetes limits each Secret to 1 MiB. */
 export const setupSecrets = Array.from({ length: 8 }, (_, index) => `setup-${index}`);
 
-/** Limits of the result in bytes: of all its files, and of one Secret's part of the compressed archive. */
+/**
+ * The size limits of the setup result, in bytes: for all files together, and for one Secret's part of the compressed
+ * archive.
+ */
 export const setupLimits = { files: 32_000_000, part: 1_000_000 } as const;
 
-/** The members that the last pods duplicate, and the paths that a twin gets from its member. */
+/** The members that are duplicated by twin pods, and the paths that each twin copies from its member. */
 export interface Twins {
   readonly of: readonly number[];
   readonly share?: readonly string[] | undefined;
 }
 
-/** Settings of the container that stores the result. `inputs` is the value that the record will have. */
+/**
+ * The settings of the container that stores the setup result. `inputs` is the value to write to the record ConfigMap.
+ */
 export interface StoreStep {
   readonly namespace: string;
   readonly members: number;
@@ -29,7 +34,7 @@ export interface StoreStep {
 
 /** Settings of the init container that prepares a pod and waits for the others. */
 export interface StartStep {
-  /** Numbers of pods by the domain of their headless Service. */
+  /** The number of pods behind each headless Service, by domain name. */
   readonly services: Readonly<Record<string, number>>;
   /** A file that exists once all pods have been ready. */
   readonly startedFile: string;

@@ -31,7 +31,7 @@ export const twinsOfSchema = z
   .meta({ description: "Ordinals of the members that run twice. Twins get the next free ordinals.", examples: [[0]] });
 
 /**
- * Finds ordinals in `twins.of` that do not fit the members that vote.
+ * Returns a problem if `twins.of` has duplicate or unknown ordinals, or leaves fewer than two honest members.
  *
  * @param more The edit that adds members to a network that is too small
  */
@@ -44,7 +44,7 @@ export const twinsOfProblem = (of: readonly number[], members: number, more: Edi
 
 const total = (weights: readonly number[]): number => weights.reduce((sum, weight) => sum + weight, 0);
 
-/** Returns the ordinals of the additional pods. */
+/** Returns the ordinals of the twin pods. */
 const copiesOf = ({ weights, twins }: Validators): number[] => twins.map((_, index) => weights.length + index);
 
 const honestOf = ({ weights, twins }: Validators): number[] =>
@@ -53,7 +53,7 @@ const honestOf = ({ weights, twins }: Validators): number[] =>
 const heaviestFirst = (ordinals: readonly number[], { weights }: Validators): number[] =>
   ordinals.toSorted((one, other) => (weights[other] ?? 0) - (weights[one] ?? 0));
 
-/** Returns the fields that the endpoint of a pod has in addition. Networks without weights and twins have none. */
+/** Returns the additional fields of a pod's endpoint. Networks without weights and twins have none. */
 export function validatorFields(ordinal: number, validators: Validators) {
   const { weights, twins } = validators;
   const twin = twins[ordinal - weights.length] ?? copiesOf(validators)[twins.indexOf(ordinal)];
@@ -68,7 +68,7 @@ export const honestMembers = <Member extends { readonly twin?: number | undefine
   members: readonly Member[],
 ): Member[] => members.filter((member) => !isTwin(member));
 
-/** Takes the heaviest members first, as long as their weight stays under a share of all weight. */
+/** Selects members, heaviest first, while their combined weight stays under `numerator / denominator` of the total. */
 function under(parts: number, whole: number, validators: Validators): number[] {
   const { weights } = validators;
   let taken = 0;
@@ -113,9 +113,10 @@ function refuse(context: z.RefinementCtx, message: string, value = byOrdinal): n
 }
 
 /**
- * Returns the ways to select members that depend on the validators alone. They are resolved to ordinals when the file is read.
+ * Returns the schemas of the member selectors that depend only on the validator set. They are resolved to ordinals when
+ * the file is parsed.
  *
- * @param usualCount The number of members of a role if the file gives none. Default: all
+ * @param defaultCount The number of members of a role if the file specifies none. Default: all
  */
 export function validatorTargets(validators: Validators | undefined, usualCount?: number) {
   if (validators === undefined) return [];
@@ -149,13 +150,13 @@ export function validatorTargets(validators: Validators | undefined, usualCount?
   return [role, weight];
 }
 
-/** Links around one group of members, and around another group on every second repetition. */
+/** A link selection that isolates one group of members, and another group on every second repetition. */
 export interface AlternatingLinks {
   readonly isolate: LinkEnd;
   readonly alternate: LinkEnd;
 }
 
-/** Returns the patterns of links that separate twins. */
+/** Returns the schemas of the link patterns that separate twins. */
 export function twinLinks(validators: Validators | undefined) {
   if (validators === undefined) return [];
   const pattern = z.enum(["twins", "alternating-twins"]).meta({

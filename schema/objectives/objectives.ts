@@ -32,17 +32,17 @@ const boundSamples: Readonly<Record<MetricKind, Sample>> = {
   value: new Sample(0, "a number"),
 };
 
-/** The kind that a bound is written for: how a recorded objective on a metric that is no more was meant. */
+/** Infers the metric kind from a bound. This is needed for objectives of past runs whose metric no longer exists. */
 function kindOfBound(bound: string | number | undefined): MetricKind {
   if (typeof bound === "string") return parseRate(bound) === undefined ? "duration" : "rate";
   return Number.isInteger(bound) ? "count" : "ratio";
 }
 
 /**
- * Objectives over the metrics of a system, and over what Prometheus reads of its members; bounds resolve to ms, 1/s, ratio,
- * count or plain numbers.
+ * Returns the schema of an objective on a system's metrics, a PromQL expression or log lines. Bounds resolve to
+ * milliseconds, events per second, ratios, counts or plain numbers.
  *
- * @param recorded The run has been judged by them: those that no value can meet are taken, too.
+ * @param recorded True for the objectives of a past run. Objectives that no value can meet are then accepted too.
  */
 export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
   z
@@ -127,7 +127,7 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
     });
 
 /**
- * A resolved objective: bounds in the canonical unit of its kind (ms, events per second, ratio, count, any number). One on an
- * expression or on log lines is named by these.
+ * A resolved objective. Its bounds are in the canonical unit of its kind (ms, events per second, ratio, count or plain
+ * number). A PromQL or log objective is named after its expression or pattern.
  */
 export type Objective = z.output<ReturnType<typeof objectiveSchema>>;

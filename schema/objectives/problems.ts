@@ -15,10 +15,10 @@ import { failoverNeeds, judgedOperations, operationsNeeded, servedOperations } f
 
 type Advice = Pick<Finding, "rule" | "fix">;
 
-/** An objective and where it stands in the file. */
+/** An objective with its path in the experiment file. */
 type Placed = Objective & { readonly place: string };
 
-/** Refuses objectives that no run of this experiment could judge. */
+/** Returns a problem for each objective that no run of this experiment could evaluate. */
 export const objectiveProblems = (experiment: Experiment, system: AnySystem): Finding[] =>
   placed(experiment, (objective) => {
     const unknown = unknownStage(experiment, objective);
@@ -31,11 +31,11 @@ export const objectiveProblems = (experiment: Experiment, system: AnySystem): Fi
     return [...(few?.isSure ? [few.advice] : []), ...unseenOutages(objective)];
   });
 
-/** The parts of the run that have a stage's name. */
+/** Returns the time windows of all load stages with the given name. */
 const stagesCalled = (name: string, { workload: { arrival, phases } }: Experiment): Stretch[] =>
   stretchesOf(name, levelsOf(arrival, phases), phases);
 
-/** The time that metrics of operations judge. */
+/** Returns the time windows that an objective covers: those of its stage, or else the measure phase. */
 const timeJudged = (experiment: Experiment, stage: string | undefined): readonly Stretch[] => {
   const { warmup, measure } = experiment.workload.phases;
   return stage === undefined ? [{ fromMs: warmup, toMs: warmup + measure }] : stagesCalled(stage, experiment);
@@ -65,7 +65,7 @@ function rareEvaluations(experiment: Experiment, { stage, place }: Placed): Advi
   ];
 }
 
-/** Objectives that a run may be unable to judge, by chance. */
+/** Returns warnings about objectives that a run may be unable to evaluate or meet. */
 export const objectiveWarnings = (experiment: Experiment, system: AnySystem): Finding[] =>
   placed(experiment, (objective) => {
     const few = fewOperations(experiment, system, objective);
@@ -76,7 +76,7 @@ export const objectiveWarnings = (experiment: Experiment, system: AnySystem): Fi
     ];
   });
 
-/** A rate that the load does not ask for cannot be reached, whatever the network does. */
+/** Returns a warning if an objective requires a higher rate than the load offers, which no network could reach. */
 function unreachableRate(experiment: Experiment, system: AnySystem, { metric, min, stage, place }: Placed): Advice[] {
   const { operations, arrival } = experiment.workload;
   if (!("rate" in arrival) || min === undefined || parseMetric(metric, system)?.measure !== "rate") return [];
@@ -108,7 +108,7 @@ const placed = (
     return adviceOn({ ...objective, place }).map((advice) => ({ path: `${place}.metric`, ...advice }));
   });
 
-/** Reasons why the run would have nothing to judge: something that nobody asks for, sends or does. */
+/** Returns the reasons why an objective would have no data, such as a missing operation, fault or measurement. */
 function missingProblems(experiment: Experiment, system: AnySystem, { metric, place }: Placed): Advice[] {
   const { network, workload, faults, actions } = experiment;
   const sent = Object.keys(workload.operations);
@@ -153,16 +153,16 @@ function missingProblems(experiment: Experiment, system: AnySystem, { metric, pl
   return [...problems, { rule, fix: [fix, drop] }];
 }
 
-/** The operations an objective rests on: how many there have to be, and how many are to be expected. */
+/** The number of operations that an objective needs, and the number that the load is expected to send. */
 interface Sample {
   readonly needed: number;
   readonly expected: ExpectedOperations | undefined;
-  /** Settings that would do, if there are too few operations. */
+  /** Returns edits that would increase the number of operations by the given factor. */
   readonly remedies: (factor: number) => readonly Edit[];
 }
 
 interface FewOperations {
-  /** Whatever chance does, there will be too few. */
+  /** True if there will be too few operations regardless of random variation. */
   readonly isSure: boolean;
   readonly advice: Advice;
 }
@@ -179,8 +179,8 @@ function fewOperations(experiment: Experiment, system: AnySystem, objective: Pla
   if (needed === undefined || expected === undefined || remedies === undefined || leastOf(expected) >= needed) {
     return undefined;
   }
-  const isSure = mostOf(expected) < needed && neededOf === undefined; // older versions accepted such files
-  const isAnswered = "users" in experiment.workload.arrival; // how fast, nobody knows
+  const isSure = mostOf(expected) < needed && neededOf === undefined; // Older versions accepted such files.
+  const isAnswered = "users" in experiment.workload.arrival; // A closed load has no predictable rate.
   if (isAnswered && !isSure) return undefined;
   const count = `${isAnswered ? "at most" : "about"} ${formatCount(expected.count)}`;
   const what = metric === "failover" ? "operations before the first fault" : neededOf ? "writes" : "operations";
@@ -189,7 +189,7 @@ function fewOperations(experiment: Experiment, system: AnySystem, objective: Pla
   return { isSure, advice: { rule, fix: edits.length > 0 ? edits : { [objective.place]: null } } };
 }
 
-/** The operations of the whole run, of which a checker needs a certain number. */
+/** Returns the sample size for a checker that needs a minimum number of operations over the entire run. */
 function overWholeRun(
   experiment: Experiment,
   system: AnySystem,
@@ -210,7 +210,7 @@ function overWholeRun(
   };
 }
 
-/** Those that a percentile is taken over. */
+/** Returns the sample size for a percentile objective. */
 function underPercentile(
   experiment: Experiment,
   system: AnySystem,
@@ -233,10 +233,10 @@ function underPercentile(
   };
 }
 
-/** A fault may act so long after its time. */
+/** The maximum delay between the planned and the actual start of a fault. */
 const lateFaultMs = 1_000;
 
-/** Those before the first fault say what is usual. */
+/** Returns the sample size for `failover`, which uses the operations before the first fault as its baseline. */
 function beforeFault(experiment: Experiment, system: AnySystem): Sample {
   const { workload, faults, actions } = experiment;
   const { warmup } = workload.phases;
@@ -250,13 +250,13 @@ function beforeFault(experiment: Experiment, system: AnySystem): Sample {
   };
 }
 
-/** The highest percentile below this one for which there are enough operations. */
+/** Returns the highest percentile below the given one for which there are enough operations. */
 const lowerPercentile = (percentile: PercentileName, operations: number): PercentileName | undefined =>
   percentileNames
     .slice(0, percentileNames.indexOf(percentile))
     .findLast((name) => operationsNeeded(name) <= operations);
 
-/** Longest phase and highest rate that an experiment can have. */
+/** The maximum phase duration and the maximum rate of an experiment. */
 const longestMs = 24 * 3_600_000;
 const highestRate = 200_000;
 
@@ -269,7 +269,7 @@ const longerPhase = (phase: "warmup" | "measure", ms: number): Edit[] =>
   ms <= longestMs ? [{ [`workload.phases.${phase}`]: orMore(`${Math.ceil(ms / 1000)}s`) }] : [];
 const formatCount = (count: number): string => Math.round(count).toLocaleString("en-US");
 
-/** A fault that disturbs nobody has to be watched for a while before that can be said. */
+/** Returns a warning if the measure phase ends too soon after the last fault to confirm that it caused no outage. */
 function lateFaults({ workload: { phases }, faults, actions }: Experiment, { metric }: Objective): Advice[] {
   const leftMs = phases.measure - Math.max(...[...faults, ...actions].map((one) => occurrences(one).at(-1)?.at ?? 0));
   return metric !== "failover" || leftMs >= failoverNeeds.onsetMs
@@ -282,7 +282,7 @@ function lateFaults({ workload: { phases }, faults, actions }: Experiment, { met
       ];
 }
 
-/** Outages that are shorter than what can be told from noise. */
+/** Returns a problem if a `failover` bound is shorter than the shortest outage that can be distinguished from noise. */
 const unseenOutages = ({ metric, place, max = Number.POSITIVE_INFINITY }: Placed): Advice[] =>
   metric === "failover" && max < failoverNeeds.shortestMs
     ? [

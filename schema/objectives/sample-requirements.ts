@@ -2,9 +2,11 @@ import type { AnySystem } from "../systems/index.ts";
 import type { PercentileName } from "./metric-names.ts";
 import { parseMetric, restrictedOperations } from "./metrics.ts";
 
-/** The least that a run must have for its objectives to be judged. It is asked of the file, and again of the run. */
+/**
+ * The minimum data that a run needs to evaluate its objectives. It is checked for the file and again for the results.
+ */
 
-/** Share of values that a percentile is not exceeded by. */
+/** The quantile of each percentile name. */
 export const quantiles: Readonly<Record<PercentileName, number>> = {
   p50: 0.5,
   p90: 0.9,
@@ -14,34 +16,39 @@ export const quantiles: Readonly<Record<PercentileName, number>> = {
   max: 1,
 };
 
-/** Operations beyond a judged percentile: with 10, the p99 of a run lies between the true p98.4 and p99.6 (95 %). */
+/**
+ * The minimum number of operations above an evaluated percentile. With 10, the p99 of a run lies between the true p98.4
+ * and p99.6 with 95 % confidence.
+ */
 export const minBeyondPercentile = 10;
 
-/** Operations needed before an objective may judge a percentile; the largest value needs one. */
+/** Returns the number of operations needed to evaluate a percentile. The maximum needs only one. */
 export function operationsNeeded(percentile: PercentileName): number {
   return percentile === "max" ? 1 : Math.round(minBeyondPercentile / (1 - quantiles[percentile]));
 }
 
 export const failoverNeeds = {
-  /** Fewer writes than this before the fault say nothing about what is usual. */
+  /** The minimum number of writes before the fault that gives a usable baseline. */
   writesBefore: 20,
-  /** Below this, slowness is not told from ordinary noise of a busy machine. */
+  /** The shortest outage that can be distinguished from the noise of a busy machine. */
   shortestMs: 100,
-  /** Longest time until a fault shows in writes: a pod has up to 2 s to end, and elections follow. */
+  /** The maximum time until a fault affects writes. A pod takes up to 2 s to terminate, and an election follows. */
   onsetMs: 5_000,
 } as const;
 
-/** Operations whose service failover is measured by: the workload's writes, or all of them where it has none. */
+/**
+ * Returns the operations that failover is measured on: the workload's writes, or all operations if it has no writes.
+ */
 export function servedOperations(sent: readonly string[], writes: readonly string[]): readonly string[] {
   const writing = sent.filter((name) => writes.includes(name));
   return writing.length > 0 ? writing : sent;
 }
 
 /**
- * The operations that a metric judges: a load without any of them gives it nothing to judge. None where the system cannot
- * measure it at all.
+ * Returns the operations that a metric is computed from. The metric has no value if the load includes none of them. The
+ * result is empty if the system cannot measure the metric at all.
  *
- * @param sent Operations of the load.
+ * @param sent The operations of the load
  */
 export function judgedOperations(metric: string, system: AnySystem, sent: readonly string[]): readonly string[] {
   if (metric === "halt" || metric === "failover") return servedOperations(sent, system.writes);

@@ -14,7 +14,7 @@ const tracesSchema = z
   })
   .meta({ description: "Trace sampled operations across the driver and members, and store the traces in Jaeger." });
 
-/** The `observe` section: what watches a run. Everything is off unless asked for. */
+/** The `observe` section, which configures the observability of a run. All features are off by default. */
 export const observeSchema = z
   .strictObject({
     prometheus: z
@@ -70,14 +70,14 @@ export const observeSchema = z
 
 export type Observe = z.output<typeof observeSchema>;
 
-/** The parts of an experiment that say what Prometheus is asked. */
+/** The parts of an experiment that can contain PromQL expressions. */
 export interface Asking {
   readonly objectives: readonly { readonly promql?: string | undefined }[];
   readonly faults: readonly { readonly when?: object | undefined }[];
   readonly observe: Pick<Observe, "charts">;
 }
 
-/** The expressions that objectives, faults and charts ask for, each once. */
+/** Returns the distinct PromQL expressions of an experiment's objectives, faults and charts. */
 export const expressionsOf = ({ objectives, faults, observe }: Asking): string[] => [
   ...new Set([
     ...objectives.flatMap(({ promql }) => promql ?? []),

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import type * as Grammar from "@prometheus-io/lezer-promql";
 import { z } from "zod";
 
-/** Expressions that name a range or a text have no value at a moment. */
+/** Descriptions of the expression types that have no instant value, by grammar node name. */
 const withoutValue: Readonly<Record<string, string>> = {
   MatrixSelector: "a range of samples",
   SubqueryExpr: "a range of samples",
@@ -10,7 +10,7 @@ const withoutValue: Readonly<Record<string, string>> = {
 };
 
 function parse(expression: string) {
-  // Loaded when it is needed: few experiments have such expressions.
+  // The parser is loaded lazily, because few experiments use PromQL.
   const { parser } = createRequire(import.meta.url)("@prometheus-io/lezer-promql") as typeof Grammar;
   // The grammar is that of Prometheus 3, which has no holt_winters. A function name of the same length keeps all positions.
   return parser.parse(expression.replaceAll(/\bholt_winters(?=\s*\()/g, "day_of_month"));
@@ -35,7 +35,7 @@ function problemIn(expression: string): string | undefined {
   return kind && `it is ${kind}, which has no single value: wrap it in a function, such as rate(...)`;
 }
 
-/** An expression in the language of Prometheus. */
+/** A PromQL expression. */
 export const promqlSchema = z
   .string()
   .max(2_000)
@@ -57,15 +57,18 @@ export interface Selector {
 /** The properties of an expression that decide how its missing and late values are treated. */
 export interface ExpressionTraits {
   readonly selectors: readonly Selector[];
-  /** It computes over a time range, as `rate` does. */
+  /** True if the expression computes over a time range, as `rate` does. */
   readonly hasRange: boolean;
-  /** It drops series on purpose, as `x > 0` does, so an empty result is a normal one. */
+  /** True if the expression drops series on purpose, as `x > 0` does, so an empty result is normal. */
   readonly filters: boolean;
-  /** It defines what an absent metric means, as `x or vector(0)` does. */
+  /** True if the expression defines what an absent metric means, as `x or vector(0)` does. */
   readonly handlesAbsence: boolean;
-  /** It only adds up counters or their rates: more events raise it, and stopping the load cannot. */
+  /**
+   * True if the expression only sums counters or their rates. More events raise its value, and stopping the load
+   * cannot.
+   */
   readonly countsEvents: boolean;
-  /** The functions and syntax in it that Prometheus 2.42 does not have. */
+  /** The functions and syntax in the expression that Prometheus 2.42 does not support. */
   readonly newerSyntax: readonly string[];
 }
 

@@ -58,7 +58,10 @@ export function withDeclaredZones(experiment: Experiment, members: number): Expe
   return { ...experiment, faults, actions } as Experiment;
 }
 
-/** Refuses zones and places that do not fit the members, and tolerations that Kubernetes would refuse. */
+/**
+ * Returns the problems of zones and node or zone selectors that do not fit the members, and of tolerations that
+ * Kubernetes would reject.
+ */
 export function placementProblems(experiment: Experiment, members: number): Finding[] {
   const { zones: written = [], tolerations = [] } = experiment.placement ?? {};
   const listed = Array.isArray(written) ? [] : Object.values(written).flat();

@@ -1,14 +1,17 @@
 import { z } from "zod";
 import { nameSome } from "../errors.ts";
 
-/** Where a member's pod runs; null where that is not known. */
+/** The node and zone of a member's pod. Each is null if unknown. */
 export interface MemberPlace {
   readonly pod: string;
   readonly node: string | null;
   readonly zone: string | null;
 }
 
-/** Describes the node that has more than half of the members. A cluster with one node leaves no choice, so it gets no warning. */
+/**
+ * Returns a warning if one node hosts more than half of the members. Single-node clusters get no warning, since they
+ * leave no choice.
+ */
 export function sharedNodeText(
   members: readonly Pick<MemberPlace, "pod" | "node">[],
   nodes: number,
@@ -43,7 +46,7 @@ const selector = (what: string, example: string) =>
     )
     .meta({ description: `All members in one ${what}: its name, or {of: <ordinal>}.`, examples: [example, { of: 0 }] });
 
-/** The ways to select members by where they run. The conductor resolves them when the fault starts. */
+/** The schemas that select members by node or zone. The conductor resolves them when the fault starts. */
 export const placeSchemas = [
   z.strictObject({ node: selector("node", "worker-1") }),
   z.strictObject({ zone: selector("zone", "a") }),
@@ -60,21 +63,21 @@ export type Ordinals = z.output<typeof ordinalsSchema>;
 export const isPlace = (selection: unknown): selection is Place =>
   typeof selection === "object" && selection !== null && ("node" in selection || "zone" in selection);
 
-/** Returns the kind of a place and its selector. */
+/** Splits a topology selector into its kind (`node` or `zone`) and its value. */
 export const partsOf = (place: Place) =>
   "node" in place ? (["node", place.node] as const) : (["zone", place.zone] as const);
 
-/** `zone a`, `the node of member 0` */
+/** Formats a topology selector, for example as `zone a` or `the node of member 0`. */
 export function placeText(place: Place): string {
   const [kind, which] = partsOf(place);
   return typeof which === "string" ? `${kind} ${which}` : `the ${kind} of member ${which.of}`;
 }
 
 /**
- * Finds the members in a place.
+ * Finds the members in a node or zone.
  *
  * @param names The node or zone of each member, by ordinal
- * @returns the members, or the reason why there are none
+ * @returns The members, or the reason why there are none
  */
 export function membersIn(place: Place, names: ReadonlyMap<number, string>): Ordinals | string {
   const [kind, which] = partsOf(place);
@@ -87,7 +90,7 @@ export function membersIn(place: Place, names: ReadonlyMap<number, string>): Ord
   return `no member is in ${placeText(place)}: ${known}`;
 }
 
-/** Returns a copy of a target, a choice of links or anything that contains them, with each place replaced. */
+/** Returns a deep copy of a value, such as a target or a link selection, with each topology selector replaced. */
 export function mapPlaces<Value>(value: Value, replace: (place: Place, path: string) => unknown, path = ""): Value {
   if (isPlace(value)) return replace(value, path) as Value;
   if (Array.isArray(value)) return value.map((one, index) => mapPlaces(one, replace, `${path}[${index}]`)) as Value;
@@ -96,7 +99,7 @@ export function mapPlaces<Value>(value: Value, replace: (place: Place, path: str
   return Object.fromEntries(entries);
 }
 
-/** Returns the places in a target or a choice of links, with their paths. */
+/** Returns the topology selectors in a target or a link selection, with their paths. */
 export function placesIn(value: unknown, path = ""): { readonly place: Place; readonly path: string }[] {
   const found: { place: Place; path: string }[] = [];
   mapPlaces(value, (place, at) => found.push({ place, path: at }), path);

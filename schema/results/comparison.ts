@@ -2,35 +2,38 @@ import { z } from "zod";
 import { metricKinds } from "../objectives/metric-names.ts";
 import { reasonSchema } from "./summary.ts";
 
-/** Version of comparison.json; fields are only ever added to it. */
+/** The format version of comparison.json. Changes to the format only add fields. */
 export const comparisonVersion = "orrery/comparison/v1";
 /** Version of a stored baseline. */
 export const baselineVersion = "orrery/baseline/v1";
 
-/** The part of a run that comparing keeps: one value a metric, and the conditions it must share with other runs. */
+/** The data that comparisons keep for a run: one value per metric, and the conditions that compared runs must share. */
 export const runRecordSchema = z.strictObject({
   experiment: z.string(),
   run: z.string(),
   /** ISO 8601 UTC; null when unknown. */
   started: z.iso.datetime().nullable(),
-  /** In the unit of the metric's kind; null where it is worse than could be measured, e.g. a failover without end. */
+  /**
+   * The value of each metric, in the unit of its kind. Null if it was too bad to measure, such as a failover that never
+   * finished.
+   */
   values: z.record(z.string(), z.number().nullable()),
   /**
-   * Answered operations of the measure phase by name; `writes` are all that write, `replication` those whose spread was
-   * observed.
+   * The number of completed operations in the measure phase, by name. `writes` counts all write operations, and
+   * `replication` counts the writes whose replication was tracked.
    */
   operations: z.record(z.string(), z.int().min(0)),
-  /** Operations of which most failed though no objective asks for that; absent in older records. */
+  /** The operations that mostly failed, although no objective allows that. Absent in older records. */
   failing: z.array(z.string()).optional(),
   /** The properties that failed the run with a violation that no metric counts; absent if there are none. */
   violated: z.array(z.string()).optional(),
-  /** The better way of metrics that only the objectives of this run have, on expressions and log lines; absent without any. */
+  /** The preferred direction of each metric that a PromQL or log objective defines. Absent if there are none. */
   expressions: z.record(z.string(), z.enum(["lower", "higher"])).optional(),
-  /** Conditions that must be equal for a comparison to mean anything, by path, as JSON text. */
+  /** The conditions that must be equal for a comparison to be meaningful, as JSON strings by path. */
   conditions: z.record(z.string(), z.string()),
-  /** Conditions that should be equal, the same way. */
+  /** The conditions that should be equal but are not required to be, in the same format. */
   surroundings: z.record(z.string(), z.string()),
-  /** Digest or reference of each image; usually what a comparison is about. */
+  /** The digest or reference of each image. Images are usually what differs between the compared runs. */
   images: z.record(z.string(), z.string()),
 });
 export type RunRecord = z.output<typeof runRecordSchema>;
@@ -41,11 +44,11 @@ const sideSchema = z.strictObject({
   /** Name of the stored baseline; absent for runs. */
   name: z.string().optional(),
   runs: z.array(runReferenceSchema),
-  /** Image references of these runs by image name; several where the runs differ. */
+  /** The image references of these runs, by image name. An image has several if the runs differ. */
   images: z.record(z.string(), z.array(z.string())),
 });
 
-/** Values of one metric over the runs of a side; null where they are worse than could be measured. */
+/** The distribution of one metric over the runs of one side. A value is null if it was too bad to measure. */
 const spreadSchema = z.strictObject({
   runs: z.int(),
   median: z.number().nullable(),
@@ -54,8 +57,9 @@ const spreadSchema = z.strictObject({
 });
 
 /**
- * `worse`, `better`: surely different, and by as much as matters. `no-worse`: a worsening that matters is ruled out.
- * `unclear`: neither. `shown`: not judged, `why` says why.
+ * The possible results for one metric. `worse` and `better`: the difference is significant and reaches the threshold.
+ * `no-worse`: a regression that reaches the threshold is ruled out. `unclear`: neither applies. `shown`: the metric is
+ * only displayed, for the reason in `why`.
  */
 export const findings = ["worse", "unclear", "no-worse", "better", "shown"] as const;
 export type Finding = (typeof findings)[number];
@@ -65,31 +69,38 @@ const metricComparisonSchema = z.strictObject({
   kind: z.enum(metricKinds),
   better: z.enum(["lower", "higher"]),
   finding: z.enum(findings),
-  /** The reason why it is not judged, or was judged without a test. */
+  /** The reason why the metric was not evaluated, or was evaluated without a statistical test. */
   why: z.string().optional(),
   baseline: spreadSchema,
   candidate: spreadSchema,
-  /** Hodges-Lehmann shift in the metric's unit; null when it has no bounds. */
+  /** The Hodges-Lehmann shift in the metric's unit, or null if it is unbounded. */
   difference: z.number().nullable(),
-  /** Scale of `change`, `interval` and `threshold`: shares of the baseline, or the metric's own unit. */
+  /** The scale of `change`, `interval` and `threshold`: a fraction of the baseline, or the metric's unit. */
   scale: z.enum(["relative", "absolute"]),
-  /** Candidate against baseline: 0.1 is 10 % more, or 0.1 more. Null when it has no bounds. */
+  /**
+   * The change from baseline to candidate. 0.1 means 10 % more or 0.1 more, depending on `scale`. Null if unbounded.
+   */
   change: z.number().nullable(),
-  /** Interval of `change`; null with too few runs; a null bound is infinite. */
+  /** The confidence interval of `change`, or null if there are too few runs. A null bound is infinite. */
   interval: z.strictObject({ low: z.number().nullable(), high: z.number().nullable() }).nullable(),
-  /** A worsening by this much or more matters. */
+  /** The smallest worsening that counts as a regression. */
   threshold: z.number(),
-  /** Share of pairs of runs in which the candidate's is higher less that in which it is lower. */
+  /** The fraction of run pairs in which the candidate's value is higher, minus the fraction in which it is lower. */
   cliffs_delta: z.number(),
-  /** Mann-Whitney, two-sided; and corrected over the judged metrics. */
+  /** The two-sided Mann-Whitney p-value, before and after correction for the number of evaluated metrics. */
   p: z.number(),
   p_corrected: z.number(),
-  /** Estimated further runs a side to settle an unclear finding; null when it is not, or no sensible number does. */
+  /**
+   * The estimated number of additional runs per side that would resolve an unclear result. Null if the result is clear,
+   * or if no practical number would resolve it.
+   */
   more_runs: z.int().nullable(),
 });
 export type MetricComparison = z.output<typeof metricComparisonSchema>;
 
-/** `invalid`: runs among them are, or most operations of the baseline failed, so nothing was compared. */
+/**
+ * `invalid` means that nothing was compared, because some runs are invalid or most of the baseline's operations failed.
+ */
 export const comparisonOutcomes = ["pass", "regression", "inconclusive", "invalid"] as const;
 export type ComparisonOutcome = (typeof comparisonOutcomes)[number];
 
@@ -99,41 +110,49 @@ export const comparisonSchema = z.strictObject({
   baseline: sideSchema,
   candidate: sideSchema,
   metrics: z.array(metricComparisonSchema),
-  /** Probability of calling anything a change when nothing changed. */
+  /** The significance level: the probability of reporting any change when nothing changed. */
   alpha: z.number(),
-  /** Tests the p-values were corrected for. */
+  /** The number of tests that the p-values were corrected for. */
   tests: z.int(),
-  /** Further runs a side that would probably settle every unclear metric; null when none is, or none would. */
+  /**
+   * The number of additional runs per side that would probably resolve all unclear metrics. Null if no metric is
+   * unclear, or if no number would suffice.
+   */
   more_runs: z.int().nullable(),
-  /** Runs that are not compared, with the checks that speak against them. */
+  /** The runs that were excluded from the comparison, with the validity checks that they failed. */
   left_out: z.array(
     runReferenceSchema.extend({ side: z.enum(["baseline", "candidate"]), checks: z.array(z.string()) }),
   ),
-  /** Doubts a reader should know before believing it. */
+  /** Caveats about the reliability of the comparison. */
   warnings: z.array(reasonSchema),
 });
 export type Comparison = z.output<typeof comparisonSchema>;
 
-/** A stored baseline: `baselines/<name>.json`. It holds all a comparison needs, so its runs may go. */
+/**
+ * A stored baseline, `baselines/<name>.json`. It holds everything that a comparison needs, so its runs can be deleted.
+ */
 export const baselineSchema = z.strictObject({
   schema: z.literal(baselineVersion),
   name: z.string(),
-  /** When it was set, ISO 8601 UTC. */
+  /** The time when the baseline was stored, ISO 8601 UTC. */
   set: z.iso.datetime(),
   runs: z.array(runRecordSchema).min(1),
-  /** Latency of the measure phase by operation, successes of all runs: an HDR histogram of µs as in worker.json. */
+  /**
+   * The latency of successful requests in the measure phase of all runs, by operation. Each is an HDR histogram in µs,
+   * as in worker.json.
+   */
   latency: z.record(z.string(), z.base64()),
-  /** All operations over time, a mean run. */
+  /** The time series of all operations, averaged over the runs. */
   timeline: z.array(
     z.strictObject({
-      /** After the measure phase began; negative in the warm-up. */
+      /** The offset from the start of the measure phase. Negative during the warm-up. */
       startMs: z.number(),
       widthMs: z.number(),
-      /** Per second: due, answered well, answered badly. */
+      /** The scheduled, successful and failed operations per second. */
       offeredRate: z.number(),
       achievedRate: z.number(),
       failedRate: z.number(),
-      /** Of what was answered meanwhile, in all runs; null where nothing was. */
+      /** The latency of the operations that completed in this interval, over all runs. Null if none completed. */
       p50Ms: z.number().nullable(),
       p99Ms: z.number().nullable(),
     }),

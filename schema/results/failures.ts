@@ -4,10 +4,10 @@ import { z } from "zod";
 export const failureGroupSchema = z.strictObject({
   /** The `outcome` of these operations in `events.parquet`. */
   code: z.string(),
-  /** The message of the first one; empty if the connector gave none. */
+  /** The message of the first failure. Empty if the connector provided none. */
   message: z.string(),
   count: z.int().min(1),
-  /** The start of the first one's answer; absent if there was no answer, or an empty one. */
+  /** The start of the first failure's response. Absent if there was no response or it was empty. */
   example: z.string().optional(),
 });
 export type FailureGroup = z.output<typeof failureGroupSchema>;

@@ -1,39 +1,39 @@
 import { z } from "zod";
 import { runSpecSchema, runStatusSchema } from "../run/spec.ts";
 
-/** Version of the journal; a page of another version says that it cannot read it. */
+/** The format version of the journal. The web UI reports that it cannot read a journal with another version. */
 export const journalVersion = "orrery/journal/v1";
 
 const memberPodSchema = z.strictObject({
   pod: z.string(),
   image: z.string(),
   isReady: z.boolean(),
-  /** In Kubernetes' words. */
+  /** The Kubernetes pod phase. */
   phase: z.string(),
   restarts: z.int().min(0),
 });
 export type MemberPod = z.output<typeof memberPodSchema>;
 
 /**
- * A line of the journal that the command of a run keeps until the results are collected, for the page of `orrery ui`: what
- * is new since the line before.
+ * One line of the run journal, which the CLI writes for `orrery ui` until the results are collected. Each line holds
+ * only the changes since the previous line.
  */
 export const journalLineSchema = z.strictObject({
-  /** In the first line only. */
+  /** Present only in the first line. */
   schema: z.literal(journalVersion).optional(),
   atMs: z.number(),
-  /** The step that the command is at, until another line names the next. */
+  /** The CLI's current step. It applies until a later line names another step. */
   doing: z.string().optional(),
   said: z.string().optional(),
   warned: z.string().optional(),
   /** All pods of the network. */
   pods: z.array(memberPodSchema).optional(),
-  /** A program that has ended, and the last lines that it wrote. */
+  /** A program that has exited, with its last log lines. */
   ended: z.strictObject({ pod: z.string(), how: z.string(), lines: z.string() }).optional(),
   spec: runSpecSchema.optional(),
-  /** Without the faults where these are as before. */
+  /** The run status. `faults` is omitted if it has not changed. */
   status: runStatusSchema.partial({ faults: true }).optional(),
-  /** Why the run has no results. */
+  /** The reason why the run has no results. */
   failed: z.string().optional(),
 });
 export type JournalLine = z.output<typeof journalLineSchema>;

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { nameSome } from "../errors.ts";
 
-/** The failure of a node that has pods of an experiment. Times are ms since 1970, as Kubernetes recorded them. */
+/** The failure of a node that hosts pods of an experiment. Times are Unix milliseconds, as recorded by Kubernetes. */
 export const nodeIncidentSchema = z.strictObject({
   node: z.string(),
   /** Completes a sentence that starts with the node, and contains Kubernetes' reason if there is one. */
@@ -12,7 +12,10 @@ export const nodeIncidentSchema = z.strictObject({
 });
 export type NodeIncident = z.output<typeof nodeIncidentSchema>;
 
-/** `node worker-2, which runs kv-0, kv-2, became NotReady (NodeStatusUnknown: Kubelet stopped posting node status)` */
+/**
+ * Formats an incident, for example as `node worker-2, which runs kv-0, kv-2, became NotReady (NodeStatusUnknown:
+ * Kubelet stopped posting node status)`.
+ */
 export const incidentText = ({ node, what, pods }: NodeIncident): string =>
   `node ${node}, which runs ${nameSome(pods)}, ${what}`;
 

@@ -4,27 +4,33 @@ import type { FaultEvidence, RunSpec } from "../run/spec.ts";
 import type { ConductorResult } from "./run-files.ts";
 import type { PodChange } from "./summary.ts";
 
-/** A run as the conductor has recorded it, which it may still be doing. */
+/** The conductor's record of a run, which may still be in progress. */
 interface Protocol {
   readonly spec: RunSpec;
   readonly conductor: Pick<ConductorResult, "members" | "faults" | "startAtMs">;
 }
 
-/** Reasons of Kubernetes for containers that ended with their node or runtime. */
+/** The Kubernetes termination reasons for containers that were lost with their node or container runtime. */
 const lostContainers = ["Unknown", "ContainerStatusUnknown"];
-/** A paused program that Kubernetes has given up meanwhile ends when it goes on. */
+/**
+ * The time after a fault in which a container exit is still attributed to the fault. If Kubernetes gives up on a paused
+ * container, the container exits only after it resumes.
+ */
 const afterFaultMs = 5_000;
 /**
- * No pod gets ready so soon after it was made. So one that is ready when the conductor first looks, which takes time on a busy machine,
- * was there before.
+ * The minimum time that a new pod needs to become ready. The conductor's first poll can be late on a busy machine, so a
+ * pod that is already ready within this time of the start must have existed before.
  */
 const shortestStartMs = 1_000;
-/** A pod that is evicted because it took more than its own limits: `Usage of EmptyDir volume "data" exceeds the limit "1Gi".` */
+/**
+ * Returns true if a pod was evicted for exceeding its limits: `Usage of EmptyDir volume "data" exceeds the limit
+ * "1Gi".`
+ */
 const isOverOwnLimit = (why: string | null): boolean => why !== null && /\bexceed(s|ed)\b/.test(why);
 
 /**
- * Changes of the network's pods during the run, by time: those that were deleted, replaced or not ready when the load
- * began, and those whose program ended.
+ * Returns the changes to the network's pods during the run, sorted by time: pods that were deleted, replaced or not
+ * ready when the load started, and containers that exited.
  */
 export function podChanges({ spec, conductor }: Protocol): PodChange[] {
   const { members, faults, startAtMs } = conductor;
@@ -44,7 +50,7 @@ export function podChanges({ spec, conductor }: Protocol): PodChange[] {
   return [...missing, ...changes].sort((one, other) => one.atMs - other.atMs);
 }
 
-/** Members without a pod, and pods that came later though no action of the experiment added them. */
+/** Returns the members that had no pod when the load started, except those that the experiment adds or starts later. */
 function missingAtStart({ spec, conductor: { startAtMs, faults } }: Protocol, pods: readonly PodRecord[]): string[] {
   const first = spec.endpoints.filter(({ ordinal }) => ordinal < (spec.members ?? Number.POSITIVE_INFINITY));
   const added = faults.flatMap(({ kind, members }) =>
@@ -63,7 +69,7 @@ function endsOf({ pod, uid, ends }: PodRecord, faults: readonly FaultEvidence[])
     const isHit = faults.some(({ kind, actedAtMs, members }) =>
       members.some(
         (member) =>
-          faultTraits[kind].changes !== "version" && // a new version has to start at once
+          faultTraits[kind].changes !== "version" && // An upgrade does not excuse a crash of the new version.
           (member.uid === uid || member.replacementUid === uid) &&
           isBetween(atMs, actedAtMs, member.readyAtMs === null ? null : member.readyAtMs + afterFaultMs),
       ),
@@ -101,13 +107,13 @@ function imageChange({ containers }: PodRecord, next: PodRecord): string {
   return changed.length === 0 ? "" : `: ${changed.join(", ")}`;
 }
 
-/** The cluster, and not the experiment, keeps a member down for which the scheduler has no node. */
+/** Reports a pod that was never scheduled. The cluster, not the experiment, keeps such a member down. */
 const unscheduled = ({ pod, seenAtMs, unschedulable }: PodRecord): PodChange[] =>
   unschedulable?.untilMs === null
     ? [{ pod, atMs: seenAtMs, by: "others", what: `could not be scheduled (${unschedulable.reason})` }]
     : [];
 
-/** One that had crashed is told by its end. */
+/** Reports a pod that was not ready when the load started, unless it had crashed, which is reported separately. */
 function unreadyAtStart({ pod, seenAtMs, readyAtMs, goneAtMs, ends }: PodRecord, startAtMs: number): PodChange[] {
   const wasThere = seenAtMs <= startAtMs && (goneAtMs ?? startAtMs) >= startAtMs;
   const isReady = readyAtMs !== null && readyAtMs <= startAtMs;
@@ -116,6 +122,6 @@ function unreadyAtStart({ pod, seenAtMs, readyAtMs, goneAtMs, ends }: PodRecord,
     : [{ pod, atMs: startAtMs, by: "others", what: "not ready when the load began" }];
 }
 
-/** From an act on; to its end, where that is known. */
+/** Returns true if a time is in a range. A null start matches nothing, and a null end means that the range is open. */
 const isBetween = (atMs: number, fromMs: number | null, toMs: number | null): boolean =>
   fromMs !== null && atMs >= fromMs && atMs <= (toMs ?? Number.POSITIVE_INFINITY);

@@ -1,8 +1,9 @@
 import { z } from "zod";
 
 /**
- * Effects of a pull request, as data: written by the job that may run the pull request's code, read by the one
- * that may comment on it. The second never trusts the first, so everything in here is bounded and checked.
+ * The format version of a pull request preview. The CI job that runs the pull request's code writes the preview, and
+ * the job that may post comments reads it. The reader does not trust the writer, so every field is bounded and
+ * validated.
  */
 export const previewVersion = "orrery/preview/v1";
 
@@ -13,18 +14,18 @@ const changeSchema = z.strictObject({
   kind: z.enum(changeKinds),
   /** Type token, e.g. `kubernetes:apps/v1:StatefulSet`. */
   type: z.string().max(200),
-  /** Kubernetes name where there is one, else Pulumi's. */
+  /** The Kubernetes name if there is one, otherwise the Pulumi name. */
   name: z.string().max(300),
-  /** It holds data or keys that a replacement or deletion would lose. */
+  /** True if the resource holds data or keys that a replacement or deletion would lose. */
   stateful: z.boolean(),
   /** Fields that force the replacement; empty otherwise. */
   because: z.array(z.string().max(300)).max(50),
-  /** Unified difference of the inputs as YAML, secret values masked; may be cut. */
+  /** The unified diff of the inputs as YAML, with secrets masked. It may be truncated. */
   diff: z.string().max(40_000),
 });
 export type ResourceChange = z.output<typeof changeSchema>;
 
-/** Requests of a stack's objects when everything in it runs. */
+/** The total resource requests of a stack when all its pods are running. */
 export const footprintSchema = z.strictObject({
   objects: z.int().min(0),
   pods: z.int().min(0),
@@ -32,18 +33,20 @@ export const footprintSchema = z.strictObject({
   cpu: z.number().min(0),
   /** Bytes requested. */
   memory: z.number().min(0),
-  /** Bytes of volumes. */
+  /** The total size of the volumes, in bytes. */
   storage: z.number().min(0),
 });
 export type Footprint = z.output<typeof footprintSchema>;
 
-/** Effect of a change on the data of volumes. */
+/** The effect of a change on the data stored in volumes. */
 const dataChangeSchema = z.strictObject({
-  /** Field of the experiment. */
+  /** The experiment field that changed. */
   field: z.string().max(300),
   before: z.string().max(1_000),
   after: z.string().max(1_000),
-  /** Volumes grow and keep their data, or `orrery up` refuses, because the data could not be used any more. */
+  /**
+   * `grows`: the volumes expand and keep their data. `lost`: the data would become unusable, so `orrery up` refuses.
+   */
   outcome: z.enum(["grows", "lost"]),
   reason: z.string().max(3_000),
 });
@@ -54,7 +57,10 @@ const stackPreviewSchema = z.strictObject({
   /** Experiment file, relative to the project. */
   experiment: z.string().max(500),
   target: z.string().max(50),
-  /** Compared with the stack as the base commit renders it, or asked of the engine and the cluster. */
+  /**
+   * `graphs`: compared with the resources that the base commit renders. `engine`: previewed by Pulumi against the
+   * cluster.
+   */
   source: z.enum(["graphs", "engine"]),
   /** The reason why there is no preview of this stack. */
   error: z.string().max(5_000).optional(),
@@ -62,21 +68,21 @@ const stackPreviewSchema = z.strictObject({
   data: z.array(dataChangeSchema).max(500).default([]),
   before: footprintSchema.nullable(),
   after: footprintSchema.nullable(),
-  /** US dollars an hour, where the target has a price. */
+  /** The cost in US dollars per hour, if the target has a price. */
   costPerHour: z.strictObject({ before: z.number().nullable(), after: z.number().nullable() }).optional(),
 });
 export type StackPreview = z.output<typeof stackPreviewSchema>;
 
 export const previewSchema = z.strictObject({
   schema: z.literal(previewVersion),
-  /** Commits compared, in full. */
+  /** The full hashes of the compared commits. */
   base: z.string().regex(/^[0-9a-f]{40}$/),
   head: z.string().regex(/^[0-9a-f]{40}$/),
   /** Stacks that would change, and those whose preview failed. */
   stacks: z.array(stackPreviewSchema).max(200),
-  /** Names of the stacks that would not. */
+  /** The names of the stacks that would not change. */
   unchanged: z.array(z.string().max(200)).max(1_000),
-  /** Images whose inputs changed: pods that run them are rolled. */
+  /** The images whose build inputs changed. Pods that run them get a rolling update. */
   images: z
     .array(z.strictObject({ name: z.string().max(100), because: z.array(z.string().max(500)).max(20) }))
     .max(100),

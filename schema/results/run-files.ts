@@ -6,25 +6,25 @@ import { failureGroupSchema } from "./failures.ts";
 import { nodeIncidentSchema } from "./node-incidents.ts";
 
 /**
- * The files of one run, `results/<experiment>/<run-id>/`:
+ * The files of one run, in `results/<experiment>/<run-id>/`:
  *
- * - `spec.json`: the run spec. `experiment.yaml`: the experiment as written.
- * - `workers/<i>/worker.json` ({@link workerResultSchema}) and `workers/<i>/events.parquet` (one row an operation).
- * - `workers/<i>/replication.parquet` (one row for each acknowledged write and member), where replication was observed.
- * - `tables.sha256`: checksums of the parquet files; absent in older results.
- * - `conductor.json` ({@link conductorResultSchema}): start instant, workers, fault evidence, pods of the network.
+ * - `spec.json`: the run specification. `experiment.yaml`: the experiment as written.
+ * - `workers/<i>/worker.json` ({@link workerResultSchema}) and `workers/<i>/events.parquet` (one row per operation).
+ * - `workers/<i>/replication.parquet` (one row per acknowledged write and member), if replication was tracked.
+ * - `tables.sha256`: checksums of the Parquet files. Absent in older results.
+ * - `conductor.json` ({@link conductorResultSchema}): the start time, workers, fault evidence and network pods.
  * - `environment.json` ({@link environmentSchema}).
- * - `traces.json` and `metrics.json` (see observed.ts), where the experiment asked for traces and for Prometheus.
- * - `logs.jsonl` (see log-lines.ts), where it asked for what members write.
- * - `summary.json` (see summary.ts) and `report.html`, made from the above by analysis/.
+ * - `traces.json` and `metrics.json` (see telemetry-files.ts), if the experiment enables traces or Prometheus.
+ * - `logs.jsonl` (see schema/logs/member-logs.ts), if the experiment stores member logs.
+ * - `summary.json` (see summary.ts) and `report.html`, which analysis/ generates from the files above.
  */
 export const workerResultVersion = "orrery/worker/v1";
 export const conductorResultVersion = "orrery/conductor/v1";
 
 /**
- * Columns of `events.parquet`; times are microseconds since 1970 on the conductor's clock. The last three are there where
- * the connector tells them: absent in older results, and null for all operations of a system that has no keys. A new column has to
- * be named in `readEvents` of analysis/results/events.ts as one that older results lack.
+ * The columns of `events.parquet`. Times are Unix microseconds on the conductor's clock. The last three columns are set
+ * only if the connector reports them: they are absent in older results, and null for systems without keys. When you add
+ * a column, list it in `readEvents` (analysis/results/events.ts) as missing from older results.
  */
 export const eventColumns = [
   { name: "worker", type: "INT32", nullable: false, description: "index of the worker" },
@@ -62,60 +62,67 @@ export const eventColumns = [
 const histogram = z.base64();
 
 const intervalSchema = z.strictObject({
-  /** Start of the interval, ms after the shared start instant. */
+  /** The start of the interval, in milliseconds after the shared start time. */
   atMs: z.number(),
   /** Operations whose intended time lies in the interval. */
   offered: z.int().min(0),
-  /** Operations answered, well or badly, in the interval. */
+  /** The operations that completed in the interval, including failures. */
   completed: z.int().min(0),
   failed: z.int().min(0),
-  /** Latency of what completed in the interval, from the intended time. */
+  /** The latency of the operations that completed in the interval, measured from their intended send time. */
   latency: histogram,
 });
 
 const operationResultSchema = z.strictObject({
-  /** In the measure phase: planned, sent, answered well, failed by error code, never sent (too many in flight). */
+  /**
+   * Counts for the measure phase: scheduled, sent, successful, failed by error code, and dropped (never sent because
+   * too many were in flight).
+   */
   offered: z.int().min(0),
   sent: z.int().min(0),
   succeeded: z.int().min(0),
   errors: z.record(z.string(), z.int().min(0)),
-  /** The same failures by message; absent if there were none, and in older results. */
+  /** The failures grouped by message. Absent if there were none, and in older results. */
   failures: z.array(failureGroupSchema).optional(),
   dropped: z.int().min(0),
-  /** From the intended time to the answer, all requests; failed and timed-out ones count with their duration. */
+  /** The time from the intended send time to the response, for all requests, including failures and timeouts. */
   latency: histogram,
-  /** The same, successes only. */
+  /** Like `latency`, but for successful requests only. */
   successLatency: histogram,
-  /** From the actual sending to the answer, all requests. */
+  /** The time from the actual send time to the response, for all requests. */
   serviceTime: histogram,
-  /** From the intended time until it had reached a state that only this system has, by its name; successes only. */
+  /**
+   * The time from the intended send time until a successful operation reached a system-specific state, by state name.
+   */
   times: z.record(z.string(), histogram).optional(),
-  /** One per second of the whole run, warm-up included. */
+  /** One interval per second of the run, including the warm-up. */
   intervals: z.array(intervalSchema),
 });
 
-/** Observation of this worker's acknowledged writes at every member, with its accuracy. */
+/** The result of tracking this worker's acknowledged writes to every member, with the accuracy of the measurement. */
 const replicationResultSchema = z.strictObject({
   deadlineMs: z.number().positive(),
-  /** Acknowledged writes of the whole run. */
+  /** The number of acknowledged writes in the entire run. */
   events: z.int().min(0),
-  /** Sightings told again, and events told that no write of this worker claimed. */
+  /** The number of duplicate feed reports, and the number of reported events that match no write of this worker. */
   duplicates: z.int().min(0),
   unclaimed: z.int().min(0),
-  /** Time the worker spent on taking what the feeds told. */
+  /** The time that the worker spent processing feed reports. */
   busySeconds: z.number().min(0),
   members: z.array(
     z.strictObject({
       ordinal: z.int().min(0),
-      /** Events told. */
+      /** The number of events that the member's feed reported. */
       reports: z.int().min(0),
-      /** Times the feed was opened. */
+      /** The number of times that the feed was opened. */
       streams: z.int().min(0),
-      /** Shortest from asking for the feed to its first line; null when it was never opened. */
+      /** The shortest time from requesting the feed to receiving its first line. Null if the feed was never opened. */
       roundTripMs: z.number().min(0).nullable(),
-      /** Delay of reports beyond the shortest way; null where the member does not tell its own time. */
+      /** The delay of reports in excess of the minimum transit time. Null if the member does not report timestamps. */
       lagMs: z.strictObject({ p50: z.number(), p99: z.number(), max: z.number() }).nullable(),
-      /** Stretches in which events may have been missed; ms since 1970, without an end when it lasted to the end. */
+      /**
+       * The periods in which events may have been missed, in Unix milliseconds. `toMs` is null if the gap never closed.
+       */
       gaps: z.array(z.strictObject({ fromMs: z.number(), toMs: z.number().nullable(), why: z.string() })),
     }),
   ),
@@ -123,44 +130,46 @@ const replicationResultSchema = z.strictObject({
 export type ReplicationResult = z.output<typeof replicationResultSchema>;
 
 const senderSchema = z.strictObject({ rate: z.number(), cpu_ms: z.number() });
-/** A connector beside a sender that only sends, before the load; medians of the windows. */
+/**
+ * A comparison of a connector with a minimal raw sender, measured before the load. Values are medians over the windows.
+ */
 export const referenceSchema = z.strictObject({
-  /** Windows of each of the two, and transfers of each window. */
+  /** The number of measurement windows per sender, and the number of transfers per window. */
   windows: z.int(),
   transfers: z.int(),
-  /** Transfers per second, and CPU of the driver for each, in ms. */
+  /** The transfers per second, and the driver's CPU time per transfer in milliseconds. */
   raw: senderSchema,
   connector: senderSchema,
   /** Rate of the connector divided by that of the raw sender. */
   ratio: z.number(),
 });
 
-/** A connector's measurement for a metric that only its system has. */
+/** A connector's measurement of a system-specific metric. */
 export const measurementSchema = z.union([
-  /** The figures behind the value: `note` for people, `reference` for the summary. */
+  /** A value with supporting details: `note` for readers, and `reference` for the summary. */
   z.strictObject({ value: z.number(), note: z.string().optional(), reference: referenceSchema.optional() }),
   z.strictObject({ part: z.number().min(0), of: z.number().min(0), note: z.string().optional() }),
-  /** By ordinal. */
+  /** One value per member, keyed by ordinal. */
   z.strictObject({ members: z.record(z.string(), z.number()) }),
   /** The reason why there is no value. */
   z.strictObject({ problem: z.string() }),
 ]);
 export type Measurement = z.output<typeof measurementSchema>;
-/** By the names of the system's metrics. */
+/** Measurements keyed by metric name. */
 export type Measurements = Readonly<Record<string, Measurement>>;
 
 /** A key that lacked its last acknowledged write when it was read back. */
 export const lostWriteSchema = z.strictObject({
   key: z.string(),
-  /** The values that it may have. */
+  /** The values that would have been correct. */
   expected: z.array(z.string()),
-  /** Null where it was absent. */
+  /** The value that was read, or null if the key was absent. */
   found: z.string().nullable(),
-  /** An earlier run had written what was found. */
+  /** True if the value that was read came from an earlier run. */
   earlierRun: z.literal(true).optional(),
-  /** Ordinals of the members that lacked the write; none where they cannot be asked one by one. */
+  /** The ordinals of the members that lacked the write. Not set if members cannot be queried individually. */
   members: z.array(z.int()).optional(),
-  /** No member that answered had it. Absent in older results, where that was always so. */
+  /** True if no responding member had the write. Absent in older results, in which this was always the case. */
   lost: z.boolean().optional(),
 });
 export type LostWrite = z.output<typeof lostWriteSchema>;
@@ -177,52 +186,63 @@ export const workerResultSchema = z.strictObject({
   clock: z.strictObject({
     offsetMs: z.number(),
     roundTripMs: z.number(),
-    /** The same after the measure phase; null where the conductor did not answer, absent in older results. */
+    /**
+     * The same measurement after the measure phase. Null if the conductor did not respond, and absent in older results.
+     */
     end: z.strictObject({ offsetMs: z.number(), roundTripMs: z.number() }).nullable().optional(),
-    /** Adjustment of the node's wall clock against its monotonic one between the two; absent in older results. */
+    /**
+     * How far the node's wall clock moved relative to its monotonic clock between the two measurements. Absent in older
+     * results.
+     */
     wallStepMs: z.number().optional(),
   }),
   operations: z.record(z.string(), operationResultSchema),
-  /** The driver's own condition during the measure phase. */
+  /** The health of the driver during the measure phase. */
   health: z.strictObject({
     eventLoopDelayMs: z.strictObject({ p50: z.number(), p99: z.number(), max: z.number() }),
     /** Actual minus intended send time. */
     latenessMs: z.strictObject({ p50: z.number(), p99: z.number(), max: z.number() }),
-    /** From the container's cgroup; null where it cannot be read. */
+    /** The CPU usage from the container's cgroup, or null if it cannot be read. */
     cpu: z
       .strictObject({ usedSeconds: z.number(), throttledSeconds: z.number(), limitCores: z.number().nullable() })
       .nullable(),
     maxInFlight: z.int(),
-    /** Most operations it would have let be in flight; absent in older results. */
+    /** The maximum number of in-flight operations that the worker allowed. Absent in older results. */
     inFlightLimit: z.int().optional(),
     /**
-     * CPU that driver and node wanted and got, second by second; shares from 0 to 1, null where the kernel does not tell.
-     * Absent in older results.
+     * The CPU demand and availability of the driver and its node, per second. Values are fractions from 0 to 1, or null
+     * if the kernel does not report them. Absent in older results.
      */
     supply: z
       .array(
         z.strictObject({
-          /** After the shared start. */
+          /** The offset from the shared start time. */
           fromMs: z.number(),
           toMs: z.number(),
-          /** The driver's event loop had something to do. */
+          /** The fraction of time in which the driver's event loop was busy. */
           loopBusy: z.number(),
-          /** The driver could have run and got no CPU, because of others or of a limit. */
+          /** The fraction of time in which the driver was runnable but got no CPU, because of contention or a limit. */
           waited: z.number().nullable(),
-          /** The driver's own CPU limit held it up. */
+          /** The fraction of time in which the driver was throttled by its CPU limit. */
           throttled: z.number().nullable(),
-          /** CPU time of the node in use or kept by its hypervisor, and the latter's share of that. */
+          /**
+           * The fraction of the node's CPU time that was in use or stolen by the hypervisor, and the stolen fraction of
+           * that time.
+           */
           nodeBusy: z.number().nullable(),
           nodeStolen: z.number().nullable(),
         }),
       )
       .optional(),
-    /** Before the load: the machine with nothing to do. Absent in older results and where there was no time for it. */
+    /**
+     * Baseline measurements of the idle machine before the load. Absent in older results, and if there was no time for
+     * them.
+     */
     idle: z
       .strictObject({
         windowMs: z.number(),
         eventLoopDelayMs: z.strictObject({ p50: z.number(), p99: z.number(), max: z.number() }),
-        /** Asking the conductor for the time; null where it did not answer. */
+        /** The round-trip time of time requests to the conductor. Null if the conductor did not respond. */
         roundTripMs: z.strictObject({ p50: z.number(), p99: z.number(), max: z.number() }).nullable(),
       })
       .optional(),
@@ -232,27 +252,38 @@ export const workerResultSchema = z.strictObject({
   /** Acknowledged writes read back after the load stopped. */
   durability: z
     .strictObject({
-      /** Deletes included. */
+      /** The number of acknowledged writes, including deletes. */
       acknowledged: z.int().min(0),
-      /** Absent in older results, as are `sample`, and all that names members. */
+      /** Absent in older results, as are `sample` and all per-member fields. */
       acknowledgedDeletes: z.int().min(0).optional(),
       /** Keys whose final value was read and compared. */
       keysChecked: z.int().min(0),
-      /** Keys that could not be read back, with reasons; they prove nothing. */
+      /** The number of keys that could not be read back. They provide no evidence. */
       keysUnread: z.int().min(0),
-      /** Keys whose last write no member that answered had. */
+      /** The number of keys whose last write was missing from every responding member. */
       lost: z.int().min(0),
-      /** Keys whose last write some members had and others lacked to the end; absent where members cannot be asked one by one. */
+      /**
+       * The number of keys whose last write reached some members but never reached others. Absent if members cannot be
+       * queried individually.
+       */
       missing: z.int().min(0).optional(),
-      /** Acknowledged writes and deletes whose loss would have shown, each with the same chance to be among them. */
+      /**
+       * The number of acknowledged writes and deletes whose loss would have been detected. All had the same chance of
+       * being sampled.
+       */
       sample: z.strictObject({ writes: z.int().min(0), deletes: z.int().min(0) }).optional(),
-      /** Members that were asked: keys they told of, and keys whose last write they lacked. */
+      /**
+       * For each queried member: the number of keys that it responded for, and the number whose last write it lacked.
+       */
       members: z
         .array(z.strictObject({ ordinal: z.int().min(0), keys: z.int().min(0), lacks: z.int().min(0) }))
         .optional(),
       /** The number of members that each key was read from; absent if it was read from all. */
       membersPerKey: z.int().min(1).optional(),
-      /** Keys whose last acknowledged write the system set aside by its own rules for conflicts; absent for none. */
+      /**
+       * The number of keys whose last acknowledged write the system discarded through conflict resolution. Absent if
+       * zero.
+       */
       overruled: z.int().min(0).optional(),
       examples: z.array(lostWriteSchema),
     })
@@ -260,18 +291,25 @@ export const workerResultSchema = z.strictObject({
     .default(null),
   /** The observations of checkers, by checker name. */
   observations: z.record(z.string(), z.json()).optional(),
-  /** Absent where replication was not observed. */
+  /** Absent if replication was not tracked. */
   replication: replicationResultSchema.optional(),
-  /** Metrics that only this system has; absent where it has none. */
+  /** The measurements of system-specific metrics. Absent if the system has none. */
   own: z.record(z.string(), measurementSchema).optional(),
-  /** Fate of the OpenTelemetry data; absent when none was asked for. It is no part of the measurement. */
+  /**
+   * Export statistics for OpenTelemetry data, which is not part of the measurement. Absent if telemetry was disabled.
+   */
   telemetry: z
     .strictObject({
-      /** Spans of sampled operations: made, taken by the collector, and lost for want of it or of room. */
+      /**
+       * The spans of sampled operations: created, accepted by the collector, and lost because the collector was
+       * unavailable or the buffer was full.
+       */
       spans: z.strictObject({ made: z.int().min(0), exported: z.int().min(0), lost: z.int().min(0) }),
-      /** Metrics are sent every few seconds; sums are cumulative, so a later export makes up for a failed one. */
+      /**
+       * Metrics are exported every few seconds. Sums are cumulative, so a later export compensates for a failed one.
+       */
       metricExports: z.strictObject({ succeeded: z.int().min(0), failed: z.int().min(0) }),
-      /** The reason why the last failed export failed. */
+      /** The error of the most recent failed export. */
       lastError: z.string().nullable(),
     })
     .optional(),
@@ -282,7 +320,7 @@ export type OperationResult = z.output<typeof operationResultSchema>;
 export const conductorResultSchema = z.strictObject({
   schema: z.literal(conductorResultVersion),
   run: z.string(),
-  startAtMs: z.number().min(0).max(8.64e15).nullable(), // up to the last date there is
+  startAtMs: z.number().min(0).max(8.64e15).nullable(), // The maximum is the latest valid Date.
   workers: z.array(
     z.strictObject({
       index: z.int(),
@@ -293,18 +331,18 @@ export const conductorResultSchema = z.strictObject({
     }),
   ),
   faults: z.array(faultEvidenceSchema),
-  /** There where agents could change the links between members. */
+  /** Present if fault agents could shape the links between members. */
   network: networkEvidenceSchema.optional(),
-  /** Absent in older results, and for runs that never began. */
+  /** Absent in older results, and for runs that never started. */
   members: watchedPodsSchema.optional(),
-  /** There where lines of members were kept, with the reason why some may be missing, if any. */
+  /** Present if member logs were stored. `problem` is the reason why lines may be missing, if any. */
   logs: z.strictObject({ problem: z.string().optional() }).optional(),
-  /** The reason why the load was ended during the warm-up; absent for a run that went on. */
+  /** The reason why the load was stopped during the warm-up. Absent if the run continued. */
   endedInWarmUp: z.string().optional(),
 });
 export type ConductorResult = z.output<typeof conductorResultSchema>;
 
-/** Place of the run: cluster, nodes, images; kept whole in the summary. */
+/** The environment of a run: its cluster, nodes and images. The summary includes it unchanged. */
 export const environmentSchema = z.strictObject({
   target: z.string(),
   context: z.string(),
@@ -327,7 +365,7 @@ export const environmentSchema = z.strictObject({
   nodeWatchProblem: z.string().optional(),
   images: z.array(z.strictObject({ name: z.string(), image: z.string(), digest: z.string().nullable() })),
   versions: z.record(z.string(), z.string()),
-  /** Runs of earlier versions may say "orrery", for a plugin that stood in for Pulumi's own. */
+  /** Runs of earlier versions may have "orrery", a substitute for Pulumi's official plugin. */
   kubernetesPlugin: z.enum(["official", "orrery"]),
   networkPolicyEnforced: z.boolean(),
 });

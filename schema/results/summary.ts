@@ -6,33 +6,36 @@ import { faultEvidenceSchema } from "../run/spec.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { environmentSchema, lostWriteSchema, referenceSchema } from "./run-files.ts";
 
-/** Version of summary.json; fields are only ever added to it. */
+/** The format version of summary.json. Changes to the format only add fields. */
 export const summaryVersion = "orrery/summary/v1";
 
 const percentilesMs = z.record(z.enum(percentileNames), z.number());
 
-/** Times to replicate; null where the percentile is over the deadline, or there was no event. */
+/** Replication time percentiles. A value is null if it exceeds the deadline or if there were no events. */
 const spreadMs = z.record(z.enum(percentileNames), z.number().nullable());
 
 const failoverState = z.enum(["none", "recovered", "not-recovered", "unknown"]);
 
-/** An aspect of what was asked of links, and what probes saw of it; values in ms, shares from 0 to 1, or bits per second. */
+/**
+ * The requested and the measured value of one link property. Values are milliseconds, fractions from 0 to 1, or bits
+ * per second.
+ */
 const linkOutcome = z.strictObject({
   aspect: z.enum(linkAspects),
-  /** Of each link in all: a profile and several faults add up. */
+  /** The range of the requested values per link, with the profile and all active faults combined. */
   asked: z.strictObject({ least: z.number(), most: z.number() }),
-  /** Over the links; null when nothing could be measured. */
+  /** The range and mean over the links, or null if nothing could be measured. */
   measured: z.strictObject({ least: z.number(), mean: z.number(), most: z.number() }).nullable(),
   /**
-   * Tolerance that a link was judged by, the largest over the links: more on a busy machine, where packets come unevenly. Null for
-   * shares, which are judged by chance, and without measurement.
+   * The largest tolerance applied to any link. It is higher on a busy machine, where packets arrive unevenly. Null if
+   * nothing was measured, and for fractions, which are evaluated statistically.
    */
   tolerance: z.number().nullable(),
-  /** Links that were measured, and of these the ones outside the tolerance. */
+  /** The number of measured links, and how many of them were outside the tolerance. */
   links: z.int(),
   off: z.int(),
   probes: z.int(),
-  /** `unproven`: so few probes cannot tell it from nothing. */
+  /** `unproven` means that there were too few probes to distinguish the effect from no effect. */
   state: z.enum(["as asked", "off", "unproven"]),
 });
 export type LinkOutcome = z.output<typeof linkOutcome>;
@@ -42,21 +45,24 @@ export type Verdict = (typeof verdicts)[number];
 
 const podChangeSchema = z.strictObject({
   pod: z.string(),
-  /** ms since 1970 on the conductor's clock. */
+  /** Unix milliseconds on the conductor's clock. */
   atMs: z.number(),
-  /** A fault or an action of the experiment; the member's own program; or anything else: people, other programs, the cluster. */
+  /**
+   * The cause: a fault or action of the experiment, the member's own program, or something external such as a user,
+   * another program or the cluster.
+   */
   by: z.enum(["fault", "itself", "others"]),
   what: z.string(),
 });
 export type PodChange = z.output<typeof podChangeSchema>;
 
-/** A reason against believing a run, or part of it, and its remedy. */
+/** A reason to distrust a run or a part of it, with a suggested fix. */
 export const reasonSchema = z.strictObject({
   /** Stable name of the check, e.g. `driver-saturated`. */
   check: z.string(),
   text: z.string(),
   fix: z.string(),
-  /** The machine or the drivers on it were too slow; this says nothing about the network. */
+  /** True if the machine or its drivers were too slow, which implies nothing about the network under test. */
   machine: z.literal(true).optional(),
 });
 export type Reason = z.output<typeof reasonSchema>;
@@ -66,28 +72,28 @@ export const objectiveResultSchema = z.strictObject({
   kind: z.enum(metricKinds),
   min: z.number().optional(),
   max: z.number().optional(),
-  /** In the unit of its kind; null when the run gave no value. */
+  /** The value in the unit of the metric's kind, or null if the run produced none. */
   value: z.number().nullable(),
   met: z.boolean(),
-  /** The reason why it is not met; absent when it is. */
+  /** The reason why the objective is not met. Absent if it is met. */
   reason: z.string().optional(),
   /** The violation that broke the objective, as a clause for the conclusion. */
   cause: z.string().optional(),
   /**
-   * The objective applies although the experiment does not list it: no checker finds a violation, no
-   * member crashes, and most requests of each operation succeed. It is listed only when missed.
+   * True for an objective that applies although the experiment does not list it: no checker finds a violation, no
+   * member crashes, and most requests of each operation succeed. Such an objective is listed only if it is missed.
    */
   implied: z.literal(true).optional(),
 });
 export type ObjectiveResult = z.output<typeof objectiveResultSchema>;
 
-/** One validity check and how it went. */
+/** The result of one validity check. */
 export const checkResultSchema = z.strictObject({
   /** Stable name, as in {@link reasonSchema}. */
   check: z.string(),
-  /** The question it answers. */
+  /** The question that the check answers. */
   title: z.string(),
-  /** `skipped`: it could not be made, because results are damaged or it does not apply. */
+  /** `skipped` means that the check does not apply, or could not run because the results are damaged. */
   outcome: z.enum(["passed", "warned", "failed", "skipped"]),
   /** The measured figures. */
   text: z.string(),
@@ -102,7 +108,10 @@ export const textTableSchema = z.strictObject({
 });
 export type TextTable = z.output<typeof textTableSchema>;
 
-/** An operation that is part of a proof. Times are milliseconds into the measure phase; `toMs` is null if it was never answered. */
+/**
+ * An operation that is part of a proof. Times are milliseconds into the measure phase. `toMs` is null if the operation
+ * got no response.
+ */
 export const spanSchema = z.strictObject({
   name: z.string(),
   reads: z.boolean(),
@@ -116,7 +125,7 @@ const propertyResultSchema = z.strictObject({
   name: z.string(),
   checker: z.string(),
   title: z.string(),
-  /** `not-checked`: the experiment waives the property, or its design cannot show it. */
+  /** `not-checked` means that the experiment waives the property, or is not designed to verify it. */
   state: z.enum(["held", "violated", "unknown", "not-checked"]),
   /** The evidence, the first violation, or the reason, as a clause. */
   text: z.string(),
@@ -142,7 +151,7 @@ const checkerResultSchema = z.strictObject({
       cause: z.string().optional(),
       /** Milliseconds into the measure phase. */
       at_ms: z.number().nullable(),
-      /** An objective of the experiment allows it, or its property is waived. */
+      /** True if an objective of the experiment allows the violation, or if its property is waived. */
       allowed: z.boolean(),
       proof: textTableSchema.optional(),
       operations: z.array(spanSchema).optional(),
@@ -164,7 +173,7 @@ export const summarySchema = z.strictObject({
   valid: z.boolean(),
   /** The reasons why the run is not valid; empty when it is. */
   reasons: z.array(reasonSchema),
-  /** True remarks that do not make the run invalid. */
+  /** Warnings that do not make the run invalid. */
   warnings: z.array(reasonSchema),
   /** Every validity check, passed ones included. */
   checks: z.array(checkResultSchema),
@@ -173,25 +182,28 @@ export const summarySchema = z.strictObject({
   objectives: z.array(objectiveResultSchema),
   /** Every metric that has a value, in the unit of its kind. */
   metrics: z.record(z.string(), z.number()),
-  /** Figures of the measure phase; empty when results are damaged. */
+  /** The statistics of each operation in the measure phase. Empty if the results are damaged. */
   operations: z.record(
     z.string(),
     z.strictObject({
-      /** Planned by the drivers, by intended time, and of these never sent. */
+      /** The number of operations scheduled in the measure phase, and how many of them were never sent. */
       offered: z.int(),
       dropped: z.int(),
-      /** Answered operations, failed ones included. */
+      /** The number of completed operations, including failures. */
       count: z.int(),
       errors: z.int(),
       errors_by_code: z.record(z.string(), z.int()),
       /** The most common failures, the largest group first; absent if there were none, and for older results. */
       failures: z.array(failureGroupSchema).optional(),
-      /** Per second of the measure phase: intended in it; answered well in it, whenever intended. */
+      /**
+       * The operations per second that were scheduled in the measure phase, and that succeeded in it regardless of when
+       * they were scheduled.
+       */
       offered_rate: z.number(),
       achieved_rate: z.number(),
-      /** From the intended send time, all requests, merged over workers. */
+      /** The latency of all requests from their intended send time, merged over all workers. */
       latency_ms: percentilesMs.nullable(),
-      /** From the actual send time. */
+      /** The latency from the actual send time. */
       service_ms: percentilesMs.nullable(),
     }),
   ),
@@ -200,18 +212,20 @@ export const summarySchema = z.strictObject({
   durability: z
     .strictObject({
       acknowledged: z.int(),
-      /** Keys that were read back, each with the last write of it. */
+      /** The number of keys that were read back and compared with their last write. */
       keys_checked: z.int(),
       keys_unread: z.int(),
-      /** Of these writes, those that no member had, and those that some members had and others lacked. */
+      /** The number of checked writes that no member had (`lost`), and that only some members had (`missing`). */
       lost: z.int(),
       missing: z.int().optional(),
       /**
-       * Smallest share of the acknowledged writes whose loss would have shown, with a probability of 99.9 %; 1 where none would.
-       * Absent for runs of older versions.
+       * The smallest fraction of lost writes that the sample would detect with a probability of 99.9 %. It is 1 if no
+       * loss would be detected. Absent for runs of older versions.
        */
       shown_loss: z.number().optional(),
-      /** Members that were asked: keys they told of, and keys whose last write they lacked. */
+      /**
+       * For each queried member: the number of keys that it responded for, and the number whose last write it lacked.
+       */
       members: z.array(z.strictObject({ ordinal: z.int(), keys: z.int(), lacks: z.int() })).optional(),
       /** The number of members that each key was read from; absent if it was read from all. */
       members_per_key: z.int().optional(),
@@ -220,17 +234,25 @@ export const summarySchema = z.strictObject({
     })
     .nullable()
     .default(null),
-  /** Linearizability of every key's history, warm-up included; absent where the system does not promise it. */
+  /**
+   * The linearizability result for the history of every key, including the warm-up. Absent if the system does not
+   * guarantee linearizability.
+   */
   history: z
     .strictObject({
       keys: z.int(),
-      /** Reads that succeeded, and writes but for those that surely took no effect. */
+      /** The number of successful reads and of writes, excluding writes that certainly had no effect. */
       operations: z.int(),
-      /** Keys whose history no order of its operations explains; keys of which that is not known, and why. */
+      /**
+       * The number of keys whose history is not linearizable, the number that could not be checked, and the reasons.
+       */
       violated: z.int(),
       unchecked: z.int(),
       unchecked_because: z.array(z.string()),
-      /** The shortest proof found: operations on one key that no order explains; leave one out, and there is an order. */
+      /**
+       * The shortest counterexample found: operations on one key that are not linearizable, but would be if any one
+       * were removed.
+       */
       proof: z
         .strictObject({
           key: z.string(),
@@ -241,11 +263,14 @@ export const summarySchema = z.strictObject({
               /** The letter that stands for the value read or written; null for none, as after a delete. */
               value: z.string().nullable(),
               reads: z.boolean(),
-              /** It read a value that an earlier run had left. */
+              /** True if the operation read a value that an earlier run had written. */
               earlier_run: z.literal(true).optional(),
-              /** Ordinal of the member that answered. */
+              /** The ordinal of the member that responded. */
               endpoint: z.int(),
-              /** After the start of the measure phase; without an end where it may have taken effect at any later time. */
+              /**
+               * Offsets from the start of the measure phase. `to_ms` is null if the operation may have taken effect at
+               * any later time.
+               */
               from_ms: z.number(),
               to_ms: z.number().nullable(),
             }),
@@ -254,113 +279,133 @@ export const summarySchema = z.strictObject({
         .nullable(),
     })
     .optional(),
-  /** Spread of the measure phase's acknowledged writes; absent where it was not observed. */
+  /** The replication of the writes acknowledged in the measure phase. Absent if replication was not tracked. */
   replication: z
     .strictObject({
-      /** After its acknowledgement, a write was to show at every member within this. */
+      /** The time after its acknowledgment within which a write must be visible on every member. */
       deadline_ms: z.number(),
-      /** Acknowledged writes, and of these the ones of which some member may have been missed. */
+      /** The number of acknowledged writes, and how many of them may have reached a member unobserved. */
       events: z.int(),
       unknown: z.int(),
-      /** Showed at the member that acknowledged them; at every member within the deadline. Unknown ones count against it. */
+      /**
+       * The fraction of writes that became visible on the acknowledging member, and on every member within the
+       * deadline. Unknown writes count as failures.
+       */
       persisted_ratio: z.number().nullable(),
       replicated_ratio: z.number().nullable(),
-      /** From the acknowledgement until a write showed at every member, and at a majority. */
+      /** The time from the acknowledgment until a write was visible on every member, and on a majority. */
       all_ms: spreadMs,
       majority_ms: spreadMs,
-      /** Members that make a majority. */
+      /** The number of members that form a majority. */
       majority: z.int(),
-      /** Every time above may be off by this much, to either side. */
+      /** The measurement error of the times above, in either direction. */
       error_ms: z.number(),
     })
     .optional(),
-  /** The same for each member; absent where it was not observed. */
+  /** The replication statistics of each member. Absent if replication was not tracked. */
   nodes: z
     .array(
       z.strictObject({
         group: z.string(),
         ordinal: z.int(),
         pod: z.string(),
-        /** Writes it acknowledged, and the share of these that showed at it; null without any. */
+        /**
+         * The number of writes that the member acknowledged, and the fraction of them that became visible on it (null
+         * if there were none).
+         */
         accepted: z.int(),
         persisted_ratio: z.number().nullable(),
-        /** Share of all acknowledged writes that showed at it within the deadline. */
+        /** The fraction of all acknowledged writes that became visible on this member within the deadline. */
         replicated_ratio: z.number().nullable(),
         unknown: z.int(),
         replication_ms: spreadMs,
-        /** Writes of the measure phase that it answered; absent in older summaries. */
+        /** The writes in the measure phase that this member responded to. Absent in older summaries. */
         writes: z
           .strictObject({
             count: z.int(),
-            /** Answered well: per second, and as a share of all answers; null without any. */
+            /** The successful writes per second, and as a fraction of all responses (null if there were none). */
             rate: z.number(),
             success_ratio: z.number().nullable(),
-            /** From the intended send time, all answers. */
+            /** The latency of all responses, from the intended send time. */
             latency_ms: percentilesMs.nullable(),
           })
           .optional(),
       }),
     )
     .optional(),
-  /** The network's pods during the run, replaced ones included, and what became of them; absent in older summaries. */
+  /** The network's pods during the run, including replaced pods, and their changes. Absent in older summaries. */
   members: z.strictObject({ pods: z.array(podRecordSchema), changes: z.array(podChangeSchema) }).optional(),
   faults: z.array(
     faultEvidenceSchema.extend({
       /**
-       * From the act to the first write acknowledged after the last failed or delayed one; null when none was disturbed. Writes to
-       * members that a fault cut off from the majority do not count.
+       * The time from the injection to the first write acknowledged after the last failed or delayed write. Null if no
+       * write was affected. Writes to members that a fault cut off from the majority do not count.
        */
       failover_ms: z.number().nullable(),
       failover: z.strictObject({
-        /** `none`: no write was disturbed; `not-recovered`: until the end of the run; `unknown`: nothing can be said. */
+        /**
+         * `none`: no write was affected. `not-recovered`: writes were affected until the run ended. `unknown`: the data
+         * is insufficient.
+         */
         state: failoverState,
-        /** Slower writes count as disturbed; shorter outages are not seen. */
+        /** The latency above which a write counts as delayed. Shorter outages are not detected. */
         threshold_ms: z.number().nullable(),
-        /** Disturbed writes: answered badly, answered late. */
+        /** The number of affected writes that failed, and that were delayed. */
         failed: z.int(),
         delayed: z.int(),
       }),
-      /** The same over all writes, as clients saw them; there when a fault cut members off from the majority. */
+      /**
+       * The failover over all writes, as clients experienced it. Present if a fault cut members off from the majority.
+       */
       clients: z
         .strictObject({ state: failoverState, ms: z.number().nullable(), failed: z.int(), delayed: z.int() })
         .optional(),
       /**
-       * The network from the act until all was undone: links as before, members back. Null when that was not seen; absent
-       * in older summaries.
+       * The network's behavior from the injection until all links were restored and all members had recovered. Null if
+       * that end was not observed, and absent in older summaries.
        */
       meanwhile: z
         .strictObject({
           lasted_ms: z.number(),
-          /** Operations that were due, and of these the ones that failed. */
+          /** The number of operations scheduled during the fault, and how many of them failed. */
           operations: z.int(),
           failed: z.int(),
-          /** Longest time in which no operation succeeded, or no write although some were due; absent in older summaries. */
+          /**
+           * The longest period in which no operation succeeded, or in which writes were scheduled and none succeeded.
+           * Absent in older summaries.
+           */
           gap_ms: z.number().optional(),
-          /** Of writes acknowledged meanwhile, until they showed at every member; absent where it was not observed. */
+          /**
+           * The time until writes acknowledged during the fault were visible on every member. Absent if replication was
+           * not tracked.
+           */
           replication_ms: spreadMs.optional(),
-          /** As `failover`, counted from the end of the fault. */
+          /** Like `failover`, but measured from the end of the fault. */
           recovery: z.strictObject({ state: failoverState, ms: z.number().nullable() }),
         })
         .nullable()
         .optional(),
-      /** Measurements of the links that it was on; there for faults on links. */
+      /** The measurements of the affected links, for link faults. */
       measured: z.array(linkOutcome).optional(),
     }),
   ),
-  /** Links between members; there where the experiment changes them. */
+  /** The measurements of the links between members. Present if the experiment shapes links. */
   links: z
     .strictObject({
-      /** Sent between members in the whole run; 0 when nobody measured the links. */
+      /** The number of probes sent between members during the run. It is 0 if the links were not measured. */
       probes: z.int(),
-      /** Notes of the conductor on agents that it could not reach, or that could not do as asked; each once. */
+      /** The conductor's distinct messages about fault agents that were unreachable or could not apply a change. */
       problems: z.array(z.string()),
       profile: z
         .strictObject({
           name: z.string(),
-          /** Region by pod. */
+          /** The region of each pod. */
           regions: z.record(z.string(), z.string()),
           measured: z.array(linkOutcome),
-          /** One way, between regions with members; measured is the median over their links, null without any. */
+          /**
+           * The one-way delays between regions that have members. `measured_ms` is the median over their links, or null
+           * if none was measured.
+           */
           delays: z.array(
             z.strictObject({
               from: z.string(),
@@ -373,9 +418,9 @@ export const summarySchema = z.strictObject({
         .optional(),
     })
     .optional(),
-  /** The figures behind `metrics.reference_ratio`; absent where the run did not ask for it. */
+  /** The measurements behind `metrics.reference_ratio`. Absent if the experiment did not enable them. */
   reference: referenceSchema.optional(),
-  /** Range in which chance alone moves a metric (95 %), in its unit; absent for metrics with too few operations. */
+  /** The 95 % range of random variation of each metric, in its unit. Metrics with too few operations are omitted. */
   noise: z.record(z.string(), z.number()).optional(),
   /** Each worker's clock minus the conductor's; empty when results are damaged, absent in older summaries. */
   clocks: z
@@ -384,15 +429,15 @@ export const summarySchema = z.strictObject({
         worker: z.int(),
         node: z.string(),
         offset_ms: z.number(),
-        /** The offset is known to within this. */
+        /** The maximum error of the offset. */
         uncertainty_ms: z.number(),
-        /** Change of the offset from before the run to after the measure phase; null where it was not measured. */
+        /** The change in the offset from before the run to after the measure phase. Null if it was not measured. */
         drift_ms: z.number().nullable(),
         wall_step_ms: z.number().nullable(),
       }),
     )
     .optional(),
-  /** These three are null when the run spec is damaged. */
+  /** `phases`, `workers` and `arrival` are null if the run specification is damaged. */
   phases: z.strictObject({ warmup_ms: z.number(), measure_ms: z.number(), cooldown_ms: z.number() }).nullable(),
   workers: z.int().nullable(),
   arrival: z.enum(["open", "closed"]).nullable(),

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** Version of the files an observed run leaves besides its own results. Objectives on expressions rest on `metrics.json`. */
+/** The format versions of a run's telemetry files. PromQL objectives are evaluated from `metrics.json`. */
 export const tracesVersion = "orrery/traces/v1";
 export const metricsVersion = "orrery/metrics/v1";
 
@@ -8,12 +8,12 @@ const attribute = z.union([z.string(), z.number(), z.boolean()]);
 
 const spanSchema = z.strictObject({
   id: z.string(),
-  /** Null for the first span of a trace, and where the parent was not kept. */
+  /** Null for the root span of a trace, and if the parent was not stored. */
   parent: z.string().nullable(),
   /** `orrery-driver`, or the service name of a member. */
   service: z.string(),
   operation: z.string(),
-  /** Microseconds since 1970, on the clock of the node the span was made on. */
+  /** Unix microseconds on the clock of the node that created the span. */
   startUs: z.number(),
   durationUs: z.number().min(0),
   failed: z.boolean(),
@@ -29,12 +29,12 @@ export const tracesFileSchema = z.strictObject({
 export type TracesFile = z.output<typeof tracesFileSchema>;
 export type Span = z.output<typeof spanSchema>;
 
-/** Most traces that are kept of a run. */
+/** The maximum number of traces stored for one run. */
 export const tracesKept = 200;
 
 const scrapeTimes = z.array(z.number());
 
-/** The origin of the samples that one selector of an expression reads. Times are scrape times, ms since 1970. */
+/** The origin of the samples that one selector of an expression reads. Times are scrape times in Unix milliseconds. */
 const inputSchema = z.strictObject({
   selector: z.string(),
   /** The members that the selector can match; empty if it reads other targets only, such as kubelets. */
@@ -55,7 +55,7 @@ const inputSchema = z.strictObject({
   similarNames: z.array(z.string()).optional(),
 });
 
-/** The data that objectives on one expression are judged by. */
+/** The data for evaluating the objectives on one PromQL expression. */
 const evaluationSchema = z.strictObject({
   expression: z.string(),
   /** The expression was evaluated at the start of the run and then at this interval. */
@@ -73,26 +73,30 @@ const evaluationSchema = z.strictObject({
 });
 export type Evaluation = z.output<typeof evaluationSchema>;
 
-/** `metrics.json`: what Prometheus saw of pods and nodes during the run. */
+/** `metrics.json`: the pod and node metrics that Prometheus recorded during the run. */
 export const metricsFileSchema = z.strictObject({
   schema: z.literal(metricsVersion),
   run: z.string(),
-  /** Distance of two points. */
+  /** The interval between two points. */
   stepMs: z.number().positive(),
   series: z.array(
     z.strictObject({
-      /** Name, e.g. `pod_cpu_cores`; the unit is the last word. Of an objective or a chart it is the expression. */
+      /**
+       * The series name, such as `pod_cpu_cores`, whose last word is the unit. For an objective or a chart, this is the
+       * expression.
+       */
       name: z.string(),
       /** Labels of the series, e.g. `{pod: "kv-0"}`. */
       labels: z.record(z.string(), z.string()),
       /**
-       * The time of the latest scrape behind the value, in ms since 1970 on the cluster's clock, and the value. NaN is left
-       * out, and only expressions can be infinite. Files without `evaluations` have evaluation times instead.
+       * Pairs of a time and a value. The time is that of the latest scrape behind the value, in Unix milliseconds on
+       * the cluster's clock. NaN is omitted, and only expressions can be infinite. Files without `evaluations` have
+       * evaluation times instead.
        */
       points: z.array(z.tuple([z.number(), z.union([z.number(), z.enum(["+Inf", "-Inf"])])])),
     }),
   ),
-  /** One for each expression of an objective; absent in older results, which are judged by `series`. */
+  /** One entry per PromQL expression of an objective. Absent in older results, which are evaluated from `series`. */
   evaluations: z.array(evaluationSchema).optional(),
 });
 
@@ -103,7 +107,10 @@ export const scrapeTimeoutMs = 4_000;
 /** A regular expression for the names of the jobs that scrape the members of a system. */
 export const memberJobs = (system: string): string => `${system}(-[0-9]+)?`;
 
-/** Name of the series that tells by pod which members' own metrics could be read: 1, or 0. */
+/**
+ * The name of the series that reports, per pod, whether the member's application metrics could be scraped (1) or not
+ * (0).
+ */
 export const membersRead = "members_read";
 
 export type MetricsFile = z.output<typeof metricsFileSchema>;

@@ -8,8 +8,8 @@ import { isTwin } from "../network/validators.ts";
 export { endOfFault, type FaultEvidence, faultEvidenceSchema, startOfFault } from "../faults/evidence.ts";
 
 /**
- * Specification of one run for driver workers and conductor: the resolved experiment, and the addresses of
- * the network. One JSON document, made from the plan, mounted into both; nothing in it is secret.
+ * The format version of the run specification: one JSON document with the resolved experiment and the network's
+ * addresses. It is generated from the plan and mounted into the workers and the conductor. It contains no secrets.
  */
 export const runSpecVersion = "orrery/run/v1";
 
@@ -17,7 +17,7 @@ export const endpointSchema = z.strictObject({
   /** Role group the member belongs to, e.g. `replica`. */
   group: z.string(),
   ordinal: z.int().min(0),
-  /** Pod that serves it. */
+  /** The name of the member's pod. */
   pod: z.string(),
   /** Base URL, e.g. `http://kv-0.kv.kv-local.svc.cluster.local:8080`. */
   url: z.url(),
@@ -25,9 +25,9 @@ export const endpointSchema = z.strictObject({
   twin: z.int().min(0).optional(),
   /** The voting weight in a network with twins; 0 for the additional pods. */
   weight: z.number().min(0).optional(),
-  /** Its zone in `placement.zones`; only the stack's output has it. */
+  /** The member's zone from `placement.zones`. Present only in the stack output. */
   zone: z.string().optional(),
-  /** Further public facts of the member: URLs of other interfaces, its public identity. */
+  /** Additional public attributes of the member, such as the URLs of other interfaces or its public identity. */
   attributes: z.record(z.string(), z.string()).optional(),
 });
 
@@ -38,9 +38,9 @@ const levels = z.array(
 const arrival = z.discriminatedUnion("kind", [
   z.strictObject({
     kind: z.literal("open"),
-    /** Sum over all workers; the average where it changes. */
+    /** The total rate of all workers. If the rate changes over time, this is the average. */
     ratePerSecond: z.number().positive(),
-    /** Rates over the whole run, where it changes. */
+    /** The rates over the entire run, if the rate changes. */
     levels: levels.optional(),
     process: z.enum(["uniform", "poisson"]),
   }),
@@ -49,31 +49,33 @@ const arrival = z.discriminatedUnion("kind", [
     /** Sum over all workers. */
     users: z.int().min(1),
     thinkTimeMs: z.number().min(0),
-    /** Users over the whole run, where their number changes; `users` is the highest. */
+    /** The number of users over the entire run, if it changes. `users` is then the maximum. */
     levels: levels.optional(),
   }),
 ]);
 
-/** Receiver of the OpenTelemetry data that driver and nodes send while a run lasts. */
+/** The receiver of the OpenTelemetry data that the driver and the members send during a run. */
 const telemetry = z.strictObject({
   /** Base URL of an OTLP/HTTP receiver, e.g. `http://otel-collector.kv-local.svc.cluster.local:4318`. */
   endpoint: z.url({ protocol: /^http$/ }),
   /** Share of operations that are traced, 0 to 1. */
   sampleRatio: z.number().min(0).max(1),
-  /** Also metrics under Keramik's names, `goose_*`. */
+  /** If true, metrics are also exported under Keramik's names, `goose_*`. */
   gooseMetrics: z.boolean(),
 });
 
-/** The container of a member's pod that measures its links; there only where Chaos Mesh changes them. */
+/**
+ * The name of the container in a member's pod that measures its links. It exists only if Chaos Mesh shapes the links.
+ */
 export const linkProbes = "link-probes";
 
-/** A command and the container of a member's pod it is run in. */
+/** A command, and the container of a member's pod to run it in. */
 export interface PodCommand {
   readonly container: string;
   readonly command: readonly string[];
 }
 
-/** The shell in a container of its own that every member's pod has, for faults. */
+/** The shell that faults use. It runs in a dedicated container in every member's pod. */
 export const podShell: PodCommand = { container: "shell", command: ["/bin/busybox", "sh"] };
 
 /** The name of the init container that keeps a member down, and of the ConfigMap that lists such members. */
@@ -81,11 +83,11 @@ export const holdName = "orrery-hold";
 
 const planned = {
   index: z.int().min(0),
-  /** After the measure phase began. */
+  /** The offset from the start of the measure phase. */
   atMs: z.number().min(0),
   /**
-   * It starts when a member writes such a line, when so many of these operations have succeeded, or when an expression of Prometheus
-   * is above a value, or at a block; `atMs` is the latest time for that.
+   * The event that triggers the fault: a matching log line, a number of successful operations, a PromQL expression
+   * above a threshold, or a block. `atMs` is then the deadline for the event.
    */
   when: z
     .union([
@@ -99,7 +101,7 @@ const planned = {
   forMs: faultForMs,
 };
 
-/** A fault of members. */
+/** A fault that targets members. */
 const plannedMemberFault = z.strictObject({
   ...planned,
   kind: z.enum(memberFaultKinds),
@@ -107,7 +109,7 @@ const plannedMemberFault = z.strictObject({
   target: faultTarget,
 });
 
-/** A fault of links between members. */
+/** A fault that targets the links between members. */
 const plannedLinkFault = z.strictObject({
   ...planned,
   kind: z.enum(linkFaultKinds),
@@ -116,22 +118,25 @@ const plannedLinkFault = z.strictObject({
   shape: linkShapeSchema,
 });
 
-/** Members that there are to be from then on. */
+/** A change of the number of members to `replicas`. */
 const plannedChange = z.strictObject({ ...planned, kind: z.literal("reconfigure"), replicas: z.int().min(1) });
 
-/** Another version of members, one after the other. */
+/** A rolling upgrade of members. */
 const plannedUpgrade = z.strictObject({
   ...planned,
   kind: z.literal("upgrade"),
-  /** Pods that may have it, in the order in which they are replaced; of those that are there, so many get it, or all. */
+  /**
+   * The candidate pods, in replacement order. `members` limits how many of the existing pods are upgraded, and defaults
+   * to all.
+   */
   pods: z.array(z.string()).min(1),
   members: z.int().min(1).optional(),
-  /** Fields that the first container of each pod is to have, as a strategic merge patch of Kubernetes has them. */
+  /** The new fields of each pod's first container, as a Kubernetes strategic merge patch. */
   program: z.looseObject({ image: z.string() }),
-  /** Name of the version in the record of stored data, and those of the versions that there were before. */
+  /** The name of this version in the stored-data record, and the names of the earlier versions. */
   version: z.string(),
   before: z.array(z.string()),
-  /** These cannot use the data from then on. */
+  /** True if the earlier versions cannot use the data after this upgrade. */
   oneWay: z.boolean(),
 });
 
@@ -140,7 +145,10 @@ const plannedRequest = z.strictObject({
   ...planned,
   kind: z.literal("request"),
   target: faultTarget,
-  /** As `singleRequestSchema` describes it. That schema loads the expression library, which most readers do not need. */
+  /**
+   * The request, as defined by `singleRequestSchema`. That schema is not used here because it loads the expression
+   * library, which most readers do not need.
+   */
   request: z.record(z.string(), z.unknown()),
   timeoutMs: z.number().positive(),
 });
@@ -153,14 +161,14 @@ export const plannedFaultSchema = z.union([
   plannedRequest,
 ]);
 
-/** Agents that change links between pods, one on each node; absent where links are left alone. */
+/** The agents that shape links between pods, one per node. Absent if the run does not change links. */
 const linkAgents = z.strictObject({
-  /** The program that changes links in their place; they are in the members' pods then, and only measure. */
+  /** The external program that shapes links instead. The agents then run in the member pods and only measure. */
   changedBy: linkChanger.optional(),
-  /** Name that resolves to the addresses of all of them. */
+  /** The DNS name that resolves to the addresses of all agents. */
   host: z.string(),
   port: z.int().min(1).max(65_535),
-  /** Shapes of the links for the whole run; absent where only faults change them. */
+  /** The link shapes for the entire run. Absent if only faults change links. */
   profile: linkProfileSchema.optional(),
 });
 
@@ -180,25 +188,27 @@ export const runSpecSchema = z.strictObject({
     cooldownMs: z.number().min(0),
   }),
   timeoutMs: z.number().positive(),
-  /** Time that workers may wait after the load before they deliver; absent in older specs. */
+  /** The time that workers may wait after the load before they upload their results. Absent in older specs. */
   afterLoadMs: z.number().min(0).optional(),
-  /** The system's own load parameters, resolved by its schema. */
+  /** The system-specific load parameters, resolved by the system's schema. */
   parameters: z.record(z.string(), z.unknown()),
   endpoints: z.array(endpointSchema).min(1),
-  /** Pods of the network, for faults. */
+  /** The namespace and labels that faults use to find the network's pods. */
   pods: z.strictObject({
     namespace: z.string(),
     selector: z.record(z.string(), z.string()),
   }),
   faults: z.array(plannedFaultSchema),
-  /** Number of members that the run begins with and leaves behind; there where it changes them. */
+  /** The number of members at the start and the end of the run. Present if the run changes the membership. */
   members: z.int().min(1).optional(),
   linkAgents: linkAgents.optional(),
-  /** Name that resolves to the addresses of the agents on all nodes, and their port; there where they hit members. */
+  /**
+   * The DNS name that resolves to the fault agents on all nodes, and their port. Present if member faults need them.
+   */
   memberAgents: z.strictObject({ host: z.string(), port: z.int().min(1).max(65_535) }).optional(),
-  /** Acknowledged writes are followed to every member; absent where they are not. */
+  /** Present if acknowledged writes are tracked to every member. */
   replication: z.strictObject({ deadlineMs: z.number().positive() }).optional(),
-  /** The members' blocks are watched, and the transactions of `operations` are looked up; absent where they are not. */
+  /** Present if the members' blocks are monitored. The transactions of `operations` are then looked up. */
   chain: z
     .strictObject({
       depth: z.int().min(0),
@@ -210,18 +220,20 @@ export const runSpecSchema = z.strictObject({
       isLog: z.literal(true).optional(),
     })
     .optional(),
-  /** The names of the project's own checkers that judge this run. */
+  /** The names of the user-defined checkers that evaluate this run. */
   checkers: z.array(z.string()).optional(),
   /** The load ends when a worker reports a violation. */
   stopOnViolation: z.literal(true).optional(),
-  /** Lines that members write are kept, up to so many bytes; absent where they are not. */
+  /** Present if member logs are stored, up to `limitBytes`. */
   logs: z.strictObject({ limitBytes: z.int().positive() }).optional(),
   conductorUrl: z.url(),
   /** Present if objectives or faults have PromQL expressions. */
   prometheusUrl: z.url().optional(),
-  /** These expressions; the conductor checks them against Prometheus before the load. Absent in older specs. */
+  /**
+   * The PromQL expressions, which the conductor validates against Prometheus before the load. Absent in older specs.
+   */
   expressions: z.array(z.string()).optional(),
-  /** Absent: nothing is sent, and none of the code for it is loaded. */
+  /** If absent, no telemetry is sent and the telemetry code is not loaded. */
   telemetry: telemetry.optional(),
 });
 
@@ -238,16 +250,22 @@ export type PlannedRequest = z.output<typeof plannedRequest>;
 export const twinPods = ({ endpoints }: Pick<RunSpec, "endpoints">): string[] =>
   endpoints.filter(isTwin).map(({ pod }) => pod);
 
-/** Returns the voting weight of the members with twins, divided by all weight. */
+/** Returns the fraction of the total voting weight that members with twins hold. */
 export function twinShare(members: readonly Endpoint[]): number {
   const weightOf = (some: readonly Endpoint[]): number => some.reduce((sum, { weight = 0 }) => sum + weight, 0);
   return weightOf(members.filter(isTwin)) / weightOf(members);
 }
 
-/** Longest a connector may compare itself with a raw sender before it joins, ms; see `barrierLimitMs` in time-limits.ts. */
+/**
+ * The time limit for a connector's comparison with a raw sender before its worker joins. See `barrierLimitMs` in
+ * time-limits.ts.
+ */
 export const referenceLimitMs = 140_000;
 
-/** Header with the run token; the API server's proxy swallows `Authorization`, so it has a name of its own. */
+/**
+ * The header that carries the run token. The Kubernetes API server proxy strips `Authorization`, so a custom header is
+ * needed.
+ */
 export const runTokenHeader = "x-orrery-run-token";
 
 /** Phases of a run in order; offsets are milliseconds after the shared start instant. */
@@ -255,23 +273,26 @@ export const phaseNames = ["warmup", "measure", "cooldown"] as const;
 export type PhaseName = (typeof phaseNames)[number];
 
 /**
- * The conductor's HTTP interface, all below `/v1/runs/<run>` and behind the run token:
+ * The conductor's HTTP API. Unless noted otherwise, paths are under `/v1/runs/<run>` and require the run token.
  *
- * - `GET  /v1/time` (no token): {@link timeReplySchema}, for the clock offset.
- * - `GET  /v1/nodes` (no token): every kubelet, in the format of Prometheus's HTTP discovery; 500 where the conductor
- *   may not list nodes, which it may when the experiment has Prometheus.
- * - `POST workers/<i>/join` {@link joinRequestSchema}: waits for every worker, answers {@link joinReplySchema}.
- * - `POST workers/<i>/progress` {@link progressSchema}: about once a second, 204; 410 when the run is over and the worker is to end.
- * - `PUT  workers/<i>/files/<name>`: raw body, header `x-orrery-sha256`; 201 once it is on the volume and matches.
- * - `POST workers/<i>/done`: 204; every file of this worker is delivered.
- * - `POST stop`: 204; ends the run and its faults, for runs that nobody waits for any more.
- * - `POST end` {@link endRequestSchema}: 204; ends the load of a run that is already invalid, and keeps its results.
- * - `GET  status`: {@link runStatusSchema}. With `?brief`, faults have `linkGroups` but no `links`.
- * - `GET  files`: {@link fileListSchema}; `GET files/<path>`: raw.
+ * - `GET  /v1/time` (no token): returns {@link timeReplySchema}, to measure the clock offset.
+ * - `GET  /v1/nodes` (no token): lists every kubelet in Prometheus's HTTP service discovery format. Returns 500 if
+ *   the conductor may not list nodes. It has that permission if the experiment enables Prometheus.
+ * - `POST workers/<i>/join` {@link joinRequestSchema}: waits for all workers, then returns {@link joinReplySchema}.
+ * - `POST workers/<i>/progress` {@link progressSchema}: sent about once per second. Returns 204, or 410 if the run is
+ *   over and the worker must exit.
+ * - `PUT  workers/<i>/files/<name>`: uploads a raw body with the header `x-orrery-sha256`. Returns 201 once the file
+ *   is stored and its checksum matches.
+ * - `POST workers/<i>/done`: reports that the worker has uploaded all its files. Returns 204.
+ * - `POST stop`: ends an abandoned run and its faults. Returns 204.
+ * - `POST end` {@link endRequestSchema}: ends the load of a run that is already invalid, and keeps its results.
+ *   Returns 204.
+ * - `GET  status`: returns {@link runStatusSchema}. With `?brief`, faults have `linkGroups` but no `links`.
+ * - `GET  files`: returns {@link fileListSchema}. `GET files/<path>` returns the raw file.
  */
 export const joinRequestSchema = z.strictObject({ pod: z.string(), node: z.string() });
 export const joinReplySchema = z.strictObject({
-  /** Shared start instant of the warm-up, ms since 1970 on the conductor's clock. */
+  /** The shared start time of the warm-up, in Unix milliseconds on the conductor's clock. */
   startAtMs: z.number(),
 });
 export const endRequestSchema = z.strictObject({ reason: z.string().min(1) });
@@ -286,10 +307,16 @@ export const progressSchema = z.strictObject({
   /** Operations of the measure phase that succeeded, by name; absent in older runs. */
   succeeded: z.record(z.string(), z.int().min(0)).optional(),
   inFlight: z.int().min(0),
-  /** Completed operations per second and p99 latency over the last second; null before there is one. */
+  /**
+   * The completed operations per second and the p99 latency, over the last second. `p99Ms` is null until an operation
+   * has completed.
+   */
   ratePerSecond: z.number().min(0),
   p99Ms: z.number().min(0).nullable(),
-  /** The block height of each member, or null while it does not answer; reported by the first worker if members keep blocks. */
+  /**
+   * The block height of each member, or null while it does not respond. The first worker reports this if the network
+   * has blocks.
+   */
   heights: z.array(z.number().nullable()).optional(),
   /** A checker has seen a violation that no objective can allow. */
   violation: z.literal(true).optional(),
@@ -311,7 +338,7 @@ export const runStatusSchema = z.strictObject({
     }),
   ),
   faults: z.array(faultEvidenceSchema),
-  /** The reason why the run cannot end well any more, e.g. a full volume; absent while it can. */
+  /** The reason why the run can no longer succeed, such as a full volume. Absent otherwise. */
   problem: z.string().optional(),
   /** Evictions, pods without a node and other events that the user should see at once; absent if there are none. */
   notices: z.array(z.string()).optional(),
@@ -322,5 +349,8 @@ export const fileListSchema = z.strictObject({
   files: z.array(z.strictObject({ path: z.string(), bytes: z.int(), sha256: z.string() })),
 });
 
-/** The file next to spec.json that holds the code of a project's own checker, if the checker records anything. */
+/**
+ * Returns the name of the file next to spec.json that holds the code of a user-defined checker, if the checker records
+ * data.
+ */
 export const checkerFile = (name: string): string => `checker-${name}.mjs`;

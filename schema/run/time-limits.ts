@@ -1,23 +1,23 @@
 /**
- * Time limits of a run, in milliseconds, in the order of a run. Whoever waits for somebody else gives up later than that one
- * does, so each limit is made of the earlier ones.
+ * The time limits of a run, in milliseconds, in chronological order. A component that waits for another must time out
+ * later than that component, so each limit is derived from the earlier ones.
  */
 
-/** For all that a connector sets up before the workers meet. */
+/** The limit for a connector's setup, before its worker joins the run. */
 export const setUpLimitMs = 150_000;
-/** From the first worker's arrival until the conductor gives the run up because others are missing. */
+/** How long the conductor waits for the remaining workers after the first one joins, before it aborts the run. */
 export const barrierLimitMs = setUpLimitMs + 30_000;
-/** For a worker that waits for the others. */
+/** How long a worker waits for the other workers to join. */
 export const joinLimitMs = barrierLimitMs + 30_000;
 
-/** After the load a worker reads back what was written, and then delivers its results. */
+/** The limit for reading back the writes after the load. The worker then uploads its results. */
 export const readBackLimitMs = 30_000;
 
-/** A member may need this long after a fault until it serves reads again. */
+/** The time that a member may need after a fault to serve reads again. */
 export const memberRecoveryMs = 15_000;
 export const deliveryLimitMs = 60_000;
-/** For the conductor, which waits for results after the load. */
+/** How long the conductor waits for results after the load. */
 export const collectLimitMs = readBackLimitMs + deliveryLimitMs + 10_000;
 
-/** All that the pods of a run may take beside its load. */
+/** The maximum time that the pods of a run may take in addition to the load. */
 export const overheadLimitMs = barrierLimitMs + collectLimitMs;

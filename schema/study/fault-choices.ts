@@ -9,7 +9,7 @@ import { isNode, type JsonSchema, nodesAt, writtenJsonSchema } from "../json-sch
 import { type AnySystem, systemOf } from "../systems/index.ts";
 import { twinPartitions } from "./twin-partitions.ts";
 
-/** A fault as it is written in an experiment, without the fields for its time. */
+/** A fault as written in an experiment, without its timing fields. */
 export type WrittenFault = { readonly kind: WrittenFaultKind } & Readonly<Record<string, unknown>>;
 
 /** A fault that a search may try. */
@@ -19,7 +19,7 @@ export interface FaultChoice {
   readonly fault: WrittenFault;
   /** The fault requires a duration. */
   readonly lasts: boolean;
-  /** The search sometimes keeps the members down for a while. Otherwise they restart at once. */
+  /** True if the search may give the fault a downtime. Otherwise, the members restart immediately. */
   readonly mayLast?: boolean;
   readonly separatesTwins?: boolean;
   /** The targeted members lose their data and must recover it from the other members. */
@@ -41,7 +41,8 @@ interface Place {
 }
 
 /**
- * Lists the faults of these kinds that are valid for a network. Each field is tried with the examples in its schema.
+ * Lists the faults of the given kinds that are valid for a network. Each field is tried with the examples in its
+ * schema.
  *
  * @throws InputError for a requested kind that the network does not support
  */
@@ -85,7 +86,9 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   });
 }
 
-/** True if the experiment is valid with these faults, which are given as written, including their times. */
+/**
+ * Returns true if the experiment is valid with the given faults, which are in their input form and include their times.
+ */
 export function allows(experiment: Experiment, written: readonly Readonly<Record<string, unknown>>[]): boolean {
   const { faults } = schemaFor(experiment.network.system, experiment.network, false).shape;
   const parsed = faults.safeParse(written);
@@ -95,11 +98,11 @@ export function allows(experiment: Experiment, written: readonly Readonly<Record
   return crossFieldProblems(changed as Experiment).every(({ path }) => !path.startsWith("faults"));
 }
 
-/** True if members keep their data on volumes, which is the case when these volumes can be erased. */
+/** Returns true if members keep their data on volumes, which is the case if a fault can erase the volumes. */
 const keepsData = ({ network }: Experiment, { faults, faultProblems }: AnySystem): boolean =>
   faults.some((kind) => faultTraits[kind].erases === "volumes" && !faultProblems?.(network, [{ kind }]).length);
 
-/** The fields that a kind of fault has in the schema. */
+/** Returns the schema fields of a fault kind. */
 function fieldsOf(nodes: readonly JsonSchema[], kind: WrittenFaultKind) {
   const node = nodes.find(
     ({ properties }) => isNode(properties) && isNode(properties.kind) && properties.kind.const === kind,
@@ -110,7 +113,7 @@ function fieldsOf(nodes: readonly JsonSchema[], kind: WrittenFaultKind) {
 
 const sharedFields = ["kind", "at", "for", "repeat", "target", "links"];
 
-/** The values that a fault's own fields can have: one field at a time, with each of its examples. */
+/** Lists the values to try for the kind-specific fields of a fault: each example of one field at a time. */
 function strengths(fields: Readonly<Record<string, JsonSchema>>) {
   const own = Object.entries(fields).filter(
     ([name, field]) => !sharedFields.includes(name) && field.default === undefined,
@@ -146,7 +149,7 @@ function targetsOf({ network }: Experiment, system: AnySystem): Place[] {
       .filter((count) => count > 1)
       .map((count) => {
         const name = count === members ? "all members" : `${count} of ${members} members`;
-        // When all members crash, none can repair what the others lost.
+        // If all members crash, no member can repair what the others lost.
         return { name, rank: 3, crashRank: count === members ? 1 : 2, fields: { target: { ordinals: first(count) } } };
       }),
   ];
@@ -185,13 +188,13 @@ function linksOf({ network }: Experiment, system: AnySystem): Place[] {
   ];
 }
 
-/** Roles that members of this network hold, a leader's first. */
+/** Returns the roles that members of this network hold, with the leader role first. */
 function rolesOf(network: Experiment["network"], system: AnySystem): string[] {
   const holders = system.holders(network);
   return system.roles.filter((role) => (holders[role] ?? 0) > 0);
 }
 
-/** Returns how long a checker waits for the network to recover after the load, if one does. */
+/** Returns how long a checker waits for the network to recover after the load, or undefined if no checker waits. */
 export function recoveryWaitMs(experiment: Experiment): number | undefined {
   const system = systemOf(experiment.network);
   return checkersOf(system)

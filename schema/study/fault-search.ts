@@ -5,7 +5,7 @@ import { durationSchema } from "../units.ts";
 
 const kinds = [...memberFaultKinds, ...linkFaultKinds] as const;
 
-/** The section `break` of a study: a search for faults that the network does not survive. */
+/** The `break` section of a study, which configures a search for faults that the network does not survive. */
 export const breakSchema = z.strictObject({
   with: z
     .union([z.literal("all"), z.array(z.enum(kinds)).min(1)])
@@ -30,41 +30,44 @@ export const breakSchema = z.strictObject({
 export const defaultRecoverMs = 15_000;
 export type Break = z.output<typeof breakSchema>;
 
-/** Something that broke in a run. Times here and below are ms after the measure phase began. */
+/** A failure found in a run. All times in this file are milliseconds after the start of the measure phase. */
 const brokenSchema = z.strictObject({
-  /** `lost-writes`, or the objective that was missed: the name of the search for its cause, and of its file. */
+  /**
+   * The kind of failure, such as `lost-writes` or the missed objective. It also names the search for its cause and its
+   * reproducer file.
+   */
   what: z.string(),
-  /** When it broke, as far as that is known. */
+  /** The time of the failure, or null if unknown. */
   atMs: z.number().nullable(),
   text: z.string(),
 });
 export type Broken = z.output<typeof brokenSchema>;
 
-/** A fault as it happened. */
+/** A fault as it was executed in a run. */
 const actedSchema = z.strictObject({
   kind: z.string(),
-  /** Members or links that it was meant for, in words. */
+  /** A description of the targeted members or links. */
   whom: z.string(),
-  /** The members that it hit. */
+  /** The pods of the affected members. */
   pods: z.array(z.string()).optional(),
-  /** Null where it did not act, or was not proved. */
+  /** The injection time. Null if the fault was not injected or not verified. */
   atMs: z.number().nullable(),
-  /** The fault acted, but a validity check doubts that it had the requested effect. */
+  /** True if the fault was injected, but a validity check could not confirm the requested effect. */
   isUnproved: z.literal(true).optional(),
-  /** When members and links were as before; null where that was not seen. */
+  /** The time when all members and links had recovered, or null if this was not observed. */
   backMs: z.number().nullable(),
   /** How long crashed members were kept down. */
   downMs: z.number().optional(),
-  /** When another leader was seen. */
+  /** The time when a new leader was observed. */
   leaderMs: z.number().nullable(),
 });
 
-/** The result of one run, as a search for faults uses it. */
+/** The findings of one run, as the fault search uses them. */
 export const seenSchema = z.strictObject({
   /** False if the run is inconclusive, for example because a property is unknown. The findings in `broken` count in any case. */
   tells: z.boolean(),
   broken: z.array(brokenSchema),
-  /** The properties that are waived, or that the experiment cannot show. */
+  /** The properties that are waived, or that the experiment cannot verify. */
   notChecked: z.array(z.string()).optional(),
   faults: z.array(actedSchema),
 });
@@ -73,6 +76,6 @@ export type Seen = z.output<typeof seenSchema>;
 /** Returns true if a fault of a run was proved to have taken effect. */
 export const tookEffect = ({ atMs, isUnproved }: Seen["faults"][number]): boolean => atMs !== null && !isUnproved;
 
-/** Returns true if a run is evidence for the network: it is conclusive, has no finding, and a fault took effect in it. */
+/** Returns true if the network survived a run: the run is conclusive, found no failure, and a fault took effect. */
 export const survived = (seen: Seen | undefined): boolean =>
   seen?.tells === true && seen.broken.length === 0 && seen.faults.some(tookEffect);

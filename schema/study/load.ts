@@ -28,42 +28,45 @@ export interface StudyPoint {
 export type FaultSearchRange = Omit<Break, "with"> & {
   readonly recover: number;
   readonly choices: readonly FaultChoice[];
-  /** The study names no fault kinds. */
+  /** True if the study names no fault kinds, so the defaults apply. */
   readonly hasDefaultKinds?: boolean;
   /** Default kinds that the cluster does not support, and that `choices` therefore lacks. */
   readonly omitted?: readonly WrittenFaultKind[];
 };
 
-/** A study whose every combination is a valid experiment. */
+/** A study in which every combination of values is a valid experiment. */
 export interface LoadedStudy {
   readonly name: string;
   readonly seed: number;
   readonly repeat: number;
-  /** Texts of the values by path. */
+  /** The values of each varied field as YAML strings, by path. */
   readonly vary: Readonly<Record<string, readonly string[]>>;
-  /** Present for a search, which is made at every point. */
+  /** The range of a limit search, which runs at every point. Absent for other studies. */
   readonly find?: SearchRange | undefined;
-  /** Present for a search for faults, with all that it may try. */
+  /** The settings and fault choices of a fault search. Absent for other studies. */
   readonly break?: FaultSearchRange | undefined;
   readonly points: readonly StudyPoint[];
-  /** The experiment as its file has it. */
+  /** The base experiment, without the varied values. */
   readonly base: LoadedExperiment;
-  /** Digest of the experiment and of what is searched: runs with the same one belong together. */
+  /** A digest of the experiment and the search settings. Runs with the same digest belong to the same study. */
   readonly digest: string;
-  /** Reads the experiment with other values. */
+  /** Loads the experiment with the given field overrides. */
   readonly experimentWith: (settings: Settings) => Promise<LoadedExperiment>;
 }
 
-/** Twins can stall or fork a network without any violation being seen, so such a study deploys a new network for every run. */
+/**
+ * Returns true if any point has twins. Twins can stall or fork a network without a visible violation, so such a study
+ * deploys a new network for every run.
+ */
 export const hasTwins = ({ points }: Pick<LoadedStudy, "points">): boolean =>
   points.some(({ loaded }) => systemOf(loaded.experiment.network).validators?.twins.length);
 
 const mostRuns = 2_000;
 
 /**
- * Reads a study and checks every combination of its values.
+ * Reads a study and validates every combination of its values.
  *
- * @param changes Other values than the experiment's file has, for all runs
+ * @param changes Overrides for the experiment's fields, applied to all runs
  * @throws InputError with every problem found
  */
 export async function loadStudy(file: string, changes: Changes = {}): Promise<LoadedStudy> {
@@ -119,7 +122,10 @@ export function withoutFaults(study: LoadedStudy, omitted: readonly WrittenFault
   return { ...study, break: { ...study.break, choices, omitted }, digest };
 }
 
-/** A search is resumed by replaying its choices, so one that another version of the algorithm began starts again. */
+/**
+ * The version of the fault search algorithm. A search resumes by replaying its choices, so a search started by another
+ * version restarts from scratch.
+ */
 const searchVersion = 3;
 
 function faultsToTry(
@@ -164,7 +170,11 @@ function withExactValues(document: YamlDocument): unknown {
 const misfit = (document: YamlDocument, path: Path, rule: string, fix: string): InputError =>
   new InputError([placed({ segments: path, path: path.join("."), rule, fix }, document.locate)]);
 
-/** @throws InputError for what no single field of a study breaks */
+/**
+ * Validates the rules that involve several fields of a study.
+ *
+ * @throws InputError
+ */
 function requireSound({ vary, find, repeat, break: faults }: Study, name: string, document: YamlDocument): void {
   const paths = Object.keys(vary);
   if (paths.length === 0 && find === undefined && faults === undefined && document.valueAt(["repeat"]) === undefined) {
@@ -206,7 +216,7 @@ function requireSound({ vary, find, repeat, break: faults }: Study, name: string
   }
 }
 
-/** A value as a text that YAML reads as the same value. */
+/** Formats a value as a YAML string that parses back to the same value. */
 function textOf(value: unknown): string {
   if (typeof value !== "string") return JSON.stringify(value);
   const { trees, errors } = parseYaml(value);
@@ -214,7 +224,10 @@ function textOf(value: unknown): string {
   return errors.length === 0 && isScalar(read) && read.value === value ? value : JSON.stringify(value);
 }
 
-/** Reads the experiment of every combination; for a search, also with its first and its last value. */
+/**
+ * Loads and validates the experiment of every combination. For a limit search, it also validates both ends of the
+ * range.
+ */
 async function checkedPoints(
   combinations: readonly Settings[],
   range: SearchRange | undefined,
@@ -247,7 +260,7 @@ async function checkedPoints(
   return points;
 }
 
-/** The place in the study file that gave a field its value. */
+/** Returns the path in the study file that set an experiment field. */
 function placeOf(path: string, settings: Settings, range: SearchRange | undefined): Path {
   const varied = Object.keys(settings).find((one) => path.startsWith(one));
   return varied === undefined ? ["vary"] : varied === range?.most ? ["find"] : ["vary", varied];

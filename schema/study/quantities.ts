@@ -1,24 +1,24 @@
 import { parseBytes, parseDuration, parseRate } from "../units.ts";
 import type { Study } from "./study.ts";
 
-/** A range that is searched for the highest value with which all objectives are met. */
+/** The range of a search for the highest value that meets all objectives. */
 export interface SearchRange {
-  /** Path of the field. */
+  /** The path of the field to maximize. */
   readonly most: string;
-  /** Ends in the unit they are written in. */
+  /** The bounds of the range, in the unit that they are written in. */
   readonly from: number;
   readonly to: number;
-  /** The search ends when the answer is this narrow, as a share of its lower end. */
+  /** The search ends when the remaining range is this narrow, as a fraction of its lower bound. */
   readonly precision: number;
-  /** Most valid runs. */
+  /** The maximum number of valid runs. */
   readonly runs: number;
-  /** A value as it is written, with three significant digits: `1250/s`. */
+  /** Formats a value with its unit and three significant digits: `1250/s`. */
   readonly text: (value: number) => string;
 }
 
 const pattern = /^(\d+(?:\.\d+)?)(\D*)$/;
 
-/** The range of a search; null where its ends are no numbers in the same unit, the lower one first. */
+/** Parses the range of a search. Returns null unless both bounds are numbers in the same unit, in ascending order. */
 export function searchRange(written: NonNullable<Study["find"]>): SearchRange | null {
   const [from, to] = [written.from, written.to].map((end) => pattern.exec(String(end)));
   if (from == null || to == null || from[2] !== to[2]) return null;
@@ -30,7 +30,7 @@ export function searchRange(written: NonNullable<Study["find"]>): SearchRange | 
   return { ...written, from: low, to: high, text };
 }
 
-/** Numbers that the values of one parameter stand for, to place them on an axis; undefined where one is no number. */
+/** Converts the values of one parameter to numbers for a chart axis. Returns undefined if any value is not numeric. */
 export function numbersOf(texts: readonly string[]): number[] | undefined {
   for (const parse of [parseDuration, parseRate, parseBytes]) {
     const numbers = texts.map((text) => parse(text) ?? Number.NaN);

@@ -3,10 +3,10 @@ import { runRecordSchema } from "../results/comparison.ts";
 import { objectiveResultSchema, verdicts } from "../results/summary.ts";
 import { seenSchema } from "./fault-search.ts";
 
-/** Version of study.json; fields are only ever added to it. */
+/** The format version of study.json. Changes to the format only add fields. */
 export const studyRecordVersion = "orrery/study-record/v1";
 
-/** Fields of the experiment that vary, by path, with the value that one run has there. */
+/** The values of the varied experiment fields in one run, by path. */
 const settingsSchema = z.record(z.string(), z.string());
 export type Settings = z.output<typeof settingsSchema>;
 
@@ -14,25 +14,25 @@ const studyRunSchema = z.strictObject({
   run: z.string(),
   settings: settingsSchema,
   verdict: z.enum(verdicts),
-  /** Checks that speak against it; empty when it is valid. */
+  /** The validity checks that the run failed. Empty if the run is valid. */
   against: z.array(z.string()),
   objectives: z.array(objectiveResultSchema),
-  /** From the first step until its verdict; null when its command died meanwhile. */
+  /** The time from the run's first step to its verdict. Null if the command died during the run. */
   tookMs: z.number().nullable(),
-  /** The network was deployed or changed for it. */
+  /** True if the network was deployed or updated for this run. */
   deployed: z.boolean(),
   /** The kinds of violations that no objective allowed, if there were any. */
   violations: z.array(z.string()).optional(),
   /** The number of twins and their share of the voting weight, if the network had any. */
   twins: z.strictObject({ count: z.int(), share: z.number() }).optional(),
-  /** There for runs of a search for faults. */
+  /** Present for the runs of a fault search. */
   seen: seenSchema.optional(),
-  /** All that comparisons need, so that run folders may go. */
+  /** Everything that comparisons need, so that run folders can be deleted. */
   record: runRecordSchema,
 });
 export type StudyRun = z.output<typeof studyRunSchema>;
 
-/** Names why a valid run failed: its unmet objectives, and the kinds of its violations. */
+/** Returns the reasons why a valid run failed: its unmet objectives and the kinds of its violations. */
 export function failuresOf({ objectives, violations = [] }: Pick<StudyRun, "objectives" | "violations">): string[] {
   const unmet = objectives.filter(({ met }) => !met).map(({ metric }) => metric);
   // The kind lost-writes, for example, only repeats the metric lost_writes.
@@ -41,59 +41,65 @@ export function failuresOf({ objectives, violations = [] }: Pick<StudyRun, "obje
 
 const foundSchema = z.strictObject({
   what: z.string(),
-  /** The finding in the words of the run that shows it best. */
+  /** The description of the finding, from the run that demonstrates it best. */
   text: z.string(),
   run: z.string(),
-  /** Faults in words. */
+  /** A description of the faults. */
   faults: z.string(),
-  /** Runs of the experiment in `file`, and in how many of them it broke. */
+  /** The experiment in `file` failed in `broke` out of `of` runs. */
   broke: z.int(),
   of: z.int(),
   file: z.string(),
 });
-/** Something that a search for faults has found. */
+/** A failure that a fault search has found. */
 export type Found = z.output<typeof foundSchema>;
 
-/** `study.json`: the study and its runs so far. With it the same command goes on. */
+/** `study.json`: the study and its runs so far. Running the same command again resumes from this record. */
 export const studyRecordSchema = z.strictObject({
   schema: z.literal(studyRecordVersion),
   study: z.string(),
-  /** Sorts by time, as run ids do. */
+  /** The study ID, which sorts chronologically like run IDs. */
   id: z.string(),
   experiment: z.string(),
-  /** Digest of everything that runs must share to belong together. */
+  /** A digest of everything that the runs of this study must share. */
   digest: z.string(),
   vary: z.record(z.string(), z.array(z.string())),
   repeat: z.int(),
   find: z
     .strictObject({ most: z.string(), from: z.string(), to: z.string(), precision: z.number(), runs: z.int() })
     .optional(),
-  /** Findings so far; there for searches for faults alone. */
+  /** The findings so far. Present only for fault searches. */
   found: z.array(foundSchema).optional(),
   /** Default fault kinds that a search left out because the cluster does not support them. */
   omittedFaults: z.array(z.string()).optional(),
   runs: z.array(studyRunSchema),
-  /** The network was there before the first run, so that the study does not destroy it; absent until the first run. */
+  /**
+   * True if the network existed before the first run, in which case the study does not destroy it. Absent until the
+   * first run.
+   */
   wasDeployed: z.boolean().optional(),
-  /** The run under way; a command that finds one takes up what became of it. */
+  /** The run in progress. A resumed study recovers the outcome of this run. */
   current: z.strictObject({ run: z.string(), settings: settingsSchema, begun: z.iso.datetime() }).nullable(),
 });
 export type StudyRecord = z.output<typeof studyRecordSchema>;
 
-/** Every combination of values, the last field changing fastest; one without settings where nothing varies. */
+/**
+ * Returns every combination of values, with the last field changing fastest. If nothing varies, returns one empty
+ * combination.
+ */
 export const combinationsOf = (vary: Readonly<Record<string, readonly string[]>>): Settings[] =>
   Object.entries(vary).reduce<Settings[]>(
     (all, [path, values]) => all.flatMap((settings) => values.map((value) => ({ ...settings, [path]: value }))),
     [{}],
   );
 
-/** Tells runs that were made with these settings. */
+/** Returns a predicate that matches the runs with the given settings. */
 export const isAt =
   (settings: Settings) =>
   (run: { readonly settings: Settings }): boolean =>
     Object.entries(settings).every(([path, value]) => run.settings[path] === value);
 
-/** `network.replicas 3, workload.arrival.rate 100/s`. */
+/** Formats settings, for example as `network.replicas 3, workload.arrival.rate 100/s`. */
 export const settingsText = (settings: Settings): string =>
   Object.entries(settings)
     .map(([path, value]) => `${path} ${value}`)

@@ -1,13 +1,13 @@
 import { z } from "zod";
 import { breakSchema } from "./fault-search.ts";
 
-/** Version of the study file this program reads. */
+/** The version of the study file format that this program reads. */
 export const studySchemaVersion = "orrery/study/v1";
 
 const path = z.string().min(1);
 const quantity = z.union([z.string(), z.number().positive()]);
 
-/** A study as it is written: an experiment, and what varies. */
+/** A study file, which names an experiment and the fields to vary. */
 export const studySchema = z.strictObject({
   schema: z.literal(studySchemaVersion).meta({ description: "Version of the format." }),
   name: z
@@ -65,8 +65,8 @@ export const studySchema = z.strictObject({
     .meta({ description: "Number of valid runs per combination; does not apply to searches." }),
 });
 
-/** A study with its defaults. */
+/** A parsed study, with defaults filled in. */
 export type Study = z.output<typeof studySchema>;
 
-/** True for the text of a study file, which stands beside experiments. */
+/** Returns true if a text is a study file. Studies and experiments can share a folder. */
 export const isStudy = (text: string): boolean => /^["']?schema["']?: *["']?orrery\/study\//m.test(text);

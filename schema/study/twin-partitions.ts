@@ -2,7 +2,7 @@ import { sidesOf, type Validators } from "../network/validators.ts";
 
 type Sides = readonly [number[], number[]];
 
-/** The number of members by their weight, their number of pods, and how many of these are on the first side. */
+/** A partition up to symmetry: member counts keyed by weight, number of pods, and number of pods on the first side. */
 type Shape = Readonly<Record<string, number>>;
 
 const keyOf = (shape: Shape): string => String(Object.entries(shape).sort());

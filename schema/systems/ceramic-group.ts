@@ -58,20 +58,20 @@ const common = {
   }),
 };
 
-/** Words of an `ipfs config` line as a shell would take them apart: blanks separate, quotes join. */
+/** Splits an `ipfs config` line into words as a shell would, at whitespace outside quotes. */
 export function wordsOf(line: string): string[] {
   return [...line.matchAll(/'([^']*)'|"((?:[^"\\]|\\.)*)"|([^\s'"]+)/g)].map(
     ([, single, double, plain]) => single ?? double?.replace(/\\(.)/g, "$1") ?? plain ?? "",
   );
 }
 
-/** A setting of kubo, from a line such as `ipfs config --json Swarm.RelayClient.Enabled false`. */
+/** A kubo setting, parsed from a line such as `ipfs config --json Swarm.RelayClient.Enabled false`. */
 export interface KuboSetting {
   readonly path: readonly string[];
   readonly value: unknown;
 }
 
-/** Reads a line of `commands`; undefined for what is not a setting. */
+/** Parses one line of `commands`. Returns undefined if the line is not a setting. */
 export function kuboSetting(line: string): KuboSetting | undefined {
   const [program, command, ...rest] = wordsOf(line);
   const flags = rest.filter((word) => word.startsWith("--"));
@@ -130,7 +130,7 @@ const rustSchema = z
   })
   .meta({ description: "ceramic-one, which uses Recon; not tested with Orrery." });
 
-/** Peers that are alike: one StatefulSet. */
+/** A group of identically configured peers, deployed as one StatefulSet. */
 export const ceramicGroupSchema = z
   .strictObject({
     name: z

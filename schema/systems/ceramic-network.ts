@@ -25,19 +25,20 @@ const bootstrapSchema = z
   .meta({ description: "How peers are initially connected." });
 
 /**
- * Share of each weight in so many replicas: rounded down, and what is left one each to the heaviest first. Weights that
- * add up to the replicas are the shares.
+ * Divides replicas in proportion to weights. Shares are rounded down, and the remainder goes to the highest weights,
+ * one replica each. Weights that sum to the number of replicas are used as is.
  */
 export function splitByWeight(replicas: number, weights: readonly number[]): number[] {
   const sum = weights.reduce((total, weight) => total + weight, 0);
-  const shares = weights.map((weight) => Math.floor((weight * replicas) / sum + 1e-9)); // 0.1 + 0.2 is above 0.3
+  // The epsilon absorbs floating-point error.
+  const shares = weights.map((weight) => Math.floor((weight * replicas) / sum + 1e-9));
   const heaviest = weights.map((_, index) => index).sort((a, b) => (weights[b] ?? 0) - (weights[a] ?? 0) || a - b);
   const left = replicas - shares.reduce((total, share) => total + share, 0);
   for (const index of heaviest.slice(0, left)) shares[index] = (shares[index] ?? 0) + 1;
   return shares;
 }
 
-/** Peers of a network at most. */
+/** The maximum number of peers in a Ceramic network. */
 export const mostPeers = 100;
 
 /** The `network` section. */
@@ -97,10 +98,10 @@ export const ceramicNetwork = z
   })
   .meta({ description: "A Ceramic network: js-ceramic over kubo or ceramic-one." });
 
-/** A Ceramic network's section, resolved. */
+/** The parsed `network` section of a Ceramic experiment. */
 export type CeramicSection = z.output<typeof ceramicNetwork>;
 
-/** Groups with the name each goes by and its share of the replicas. */
+/** Returns the groups with their effective names and their shares of the replicas. */
 export function ceramicGroups({ groups, replicas }: CeramicSection) {
   const shares = splitByWeight(
     replicas,
@@ -114,27 +115,29 @@ export function ceramicGroups({ groups, replicas }: CeramicSection) {
 }
 
 /**
- * The network with the IPFS that its groups run.
+ * Returns the network with each group's IPFS implementation chosen for the cluster.
  *
- * @param pulls True where images of public registries are pulled
+ * @param pulls True if the cluster pulls images from public registries
  */
 export const withChosenIpfs = (network: CeramicSection, pulls: boolean): CeramicSection => ({
   ...network,
   groups: network.groups.map(({ pulledIpfs, ...group }) => {
-    // A network that was deployed with kubo keeps it: `keepAssumed` says so by its kind.
+    // A network that was deployed with kubo keeps it. `keepAssumed` signals this by changing `pulledIpfs.kind`.
     const isPulled = pulls && pulledIpfs?.kind === "rust";
     return isPulled ? { ...group, ipfs: { ...pulledIpfs, storage: group.ipfs.storage } } : group;
   }),
 });
 
-/** Tells networks that anybody may join from those that only these peers are in. */
+/** Returns true if the peers join a public Ceramic network rather than a private one. */
 export const isPublic = ({ networkType }: CeramicSection): boolean =>
   networkType !== "inmemory" && networkType !== "local";
 
-/** True when an anchor service and a chain are made with the network. */
+/** Returns true if an anchor service and a chain are deployed with the network. */
 export const hasOwnAnchors = ({ networkType, casApiUrl, cas }: CeramicSection): boolean =>
   networkType === "local" && casApiUrl === undefined && cas.enabled;
 
-/** True when that anchor service is upstream's: where images can be pulled, unless a stand-in is wanted. */
+/**
+ * Returns true if the upstream anchor service is used instead of the stub. `auto` selects it if images can be pulled.
+ */
 export const usesAnchorService = ({ cas }: Pick<CeramicSection, "cas">, pulls: boolean): boolean =>
   cas.service === "ceramic-anchor-service" || (cas.service === "auto" && pulls);

@@ -9,7 +9,7 @@ type CeramicLoad = Load<z.output<typeof ceramicParameters>>;
 const anchorService = { "network.casApiUrl": "http://cas.example:8081" };
 const chain = { "network.ethRpcUrl": "http://chain.example:8545" };
 
-/** The edit after which the peers of all groups run one kind of IPFS. */
+/** Returns the edit that makes all groups run the given IPFS implementation. */
 const allOf = (kind: "go" | "rust", groups: CeramicSection["groups"]) =>
   Object.fromEntries(
     groups.flatMap(({ ipfs }, index) => (ipfs.kind === kind ? [] : [[`network.groups[${index}].ipfs`, { kind }]])),
@@ -31,7 +31,7 @@ function nameProblems(network: CeramicSection): Finding[] {
   });
 }
 
-/** Refuses groups that get no peer. */
+/** Returns a problem if a group's weight gives it no peers. */
 function weightProblems(network: CeramicSection): Finding[] {
   const empty = ceramicGroups(network).findIndex(({ replicas }) => replicas === 0);
   if (empty < 0) return [];
@@ -103,7 +103,7 @@ function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSecti
     : [];
 }
 
-/** Refuses operations that would find nothing to work on, or nobody who knows them. */
+/** Returns a problem for each operation that has no documents to work on or that the peers do not support. */
 export function ceramicLoadProblems({ groups }: CeramicSection, { operations, parameters }: CeramicLoad): Finding[] {
   const problems: Finding[] = [];
   const needy = ["update", "read", "query"].find((name) => operations[name] !== undefined);

@@ -1,11 +1,11 @@
 import { z } from "zod";
 
 /**
- * Load that drivers put on a Ceramic network.
+ * The operations that drivers send to a Ceramic network.
  *
- * `create` makes a document, `update` changes one, `read` gets one, `query` asks a peer's index for documents and checks
- * the answer, `index_model` makes a model and has its peer index it, `ipfs_put` and `ipfs_get` go to the peer's IPFS RPC,
- * `recon_event` hands an event to ceramic-one.
+ * `create`, `update` and `read` act on one document. `query` queries a peer's index for documents and checks the
+ * response. `index_model` creates a model and has its peer index it. `ipfs_put` and `ipfs_get` call the peer's IPFS RPC
+ * API. `recon_event` submits an event to ceramic-one.
  */
 export const ceramicOperations = [
   "create",
@@ -18,7 +18,7 @@ export const ceramicOperations = [
   "recon_event",
 ] as const;
 
-/** The operations whose effect other peers come to see. */
+/** The operations whose effects replicate to other peers. */
 export const ceramicWrites: readonly string[] = ["create", "update", "recon_event"];
 
 /** Shapes of documents: a few numbers, a few words, about 1 kB of letters. */
@@ -78,13 +78,13 @@ type Parameters = z.input<typeof ceramicParameters>;
 export interface CeramicScenario {
   readonly operations: Readonly<Partial<Record<(typeof ceramicOperations)[number], number>>>;
   readonly parameters: Readonly<NonNullable<Parameters>>;
-  /** Only the first worker acts; else there is one for each peer. */
+  /** If true, only one worker sends load. Otherwise, there is one worker per peer. */
   readonly lead?: true;
-  /** Events per second that every peer has to gain, unless the Simulation says otherwise. */
+  /** The events per second that every peer must receive, unless the Simulation overrides it. */
   readonly target?: number;
 }
 
-/** Keramik's scenarios by the names its `Simulation` knows them by. */
+/** Keramik's scenarios, keyed by the names that a `Simulation` uses. */
 export const ceramicScenarios = {
   "ceramic-simple": {
     operations: { update: 1, read: 1 },

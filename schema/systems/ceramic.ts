@@ -12,10 +12,10 @@ import { neededSecrets } from "./ceramic-secret.ts";
 import { ceramicOperations, ceramicParameters, ceramicWrites } from "./ceramic-workload.ts";
 import { defineSystem } from "./system.ts";
 
-/** kubo's answer to `swarm/peers`. */
+/** The response of kubo's `swarm/peers` endpoint. */
 const swarmSchema = z.object({ Peers: z.array(z.object({ Peer: z.string() })).nullable() });
 
-/** Allowed for looking at a sample of documents twice. */
+/** The time allowed for checking the anchors of a document sample twice. */
 const lookMs = 120_000;
 
 /** Ceramic: streams of signed events, replicated by the peers that are interested in them. */
@@ -28,11 +28,11 @@ export const ceramic = defineSystem({
   judged: { lost_writes: ["create", "update", "ipfs_put"], missing_writes: [], replication: ["create", "update"] },
   faults: [...usualFaults, ...volumeFaults],
   metrics: {
-    /** New documents per second, or events of ceramic-one, at the member that gained fewest. */
+    /** The new documents (or ceramic-one events) per second at the member that received the fewest. */
     member_rate: { kind: "rate", operations: ["create", "recon_event"], merge: "least-member" },
-    /** Number of sampled new documents that were not there or had an anchor that failed. */
+    /** The number of sampled new documents that were missing or whose anchor failed. */
     bad_anchors: { kind: "count", parameter: "anchors", operations: ["create"], merge: "sum" },
-    /** The share of them that had an anchor. */
+    /** The fraction of sampled new documents that were anchored. */
     anchored_ratio: { kind: "ratio", parameter: "anchors", operations: ["create"], merge: "share" },
   },
   connections: ({ attributes }) =>
@@ -60,7 +60,10 @@ export const ceramic = defineSystem({
   warnings: ceramicWarnings,
 });
 
-/** A container without a limit may use at least a core, unless nothing bounds it. */
+/**
+ * Returns the highest CPU limit of a peer's containers. The default is at least one core, or 0 (no limit) if defaults
+ * are disabled.
+ */
 function cpuLimitOf({ groups, devMode }: CeramicSection): number {
   const containers = groups.flatMap(({ resources, ipfs }) => [resources, ipfs.resources]);
   const limits = containers.map(({ cpu, cpuLimit, defaults }) => {
@@ -77,7 +80,7 @@ function imagesOf(network: CeramicSection, pulls: boolean): string[] {
     ? ["ceramic-anchor-service", "kubo", "postgres", "rclone"]
     : ["cas"];
   const names = [
-    "ceramic", // also prepares peers that run another image
+    "ceramic", // This image also initializes peers that run another image.
     ...(ipfs.includes("go") ? ["kubo"] : []),
     ...(ipfs.includes("rust") ? ["ceramic-one"] : []),
     ...(groups.some(({ index }) => index === "postgres") ? ["postgres"] : []),

@@ -3,9 +3,9 @@ import { expressionField, Language } from "../expressions/templates.ts";
 import { durationSchema } from "../units.ts";
 import { answerLanguage, checkRequest, requestFields, uses } from "./custom-requests.ts";
 
-/** The variables of the request for a block. */
+/** The expression environment of the request for a block. */
 export const blockLanguage = new Language({ height: "int" });
-/** Requests for a height have no variables. */
+/** The expression environment of height requests, which have no variables. */
 export const headLanguage = new Language({});
 
 const heightRequest = z
@@ -87,7 +87,7 @@ export const settleSchema = durationSchema({ min: "1s", max: "1h" }).meta({
   examples: ["2m"],
 });
 
-/** The requests that read a chain from a member. */
+/** The requests that read a member's chain. */
 export const chainRequests = z.object({
   head: heightRequest.meta({
     description: "Request for the height of a member's latest block.",

@@ -1,10 +1,10 @@
-/** The exports of a module that speaks a network's own language: `network.connector`. */
+/** The exports of a `network.connector` module, which implements a network's native protocol. */
 export interface CustomConnector {
-  /** Connects to one member; called again when a function of what it returned has failed. */
+  /** Connects to one member. It is called again after a function of the returned client fails. */
   connect(member: CustomMember): Promise<CustomClient> | CustomClient;
 }
 
-/** A member as such a module sees it. */
+/** The member to connect to. */
 export interface CustomMember {
   readonly host: string;
   readonly port: number;
@@ -12,18 +12,18 @@ export interface CustomMember {
 }
 
 /**
- * The functions that operations call, by name. They may be called again before they have answered. What one returns is the
- * body of the answer: a text, or a value as JSON; null for a key without a value. One that throws has failed, and may have
- * taken effect.
+ * The functions that operations call, by name. They may be called concurrently. The return value is the response body:
+ * a string, a value to serialize as JSON, or null for a key without a value. A call that throws has failed, but may
+ * have taken effect.
  */
 export type CustomClient = Readonly<Record<string, (request: CustomRequest) => unknown>>;
 
-/** Input of a function. */
+/** The argument of a client function. */
 export interface CustomRequest {
   readonly key: string;
   readonly value: string;
   /** The height of the block, for the function of `chain.block`. */
   readonly height?: number;
-  /** Aborts when nobody waits for the answer any more. */
+  /** Aborts when the driver stops waiting for the response. */
   readonly signal: AbortSignal;
 }

@@ -3,10 +3,10 @@ import type { Finding } from "../advice/fixes.ts";
 import type { PodSection } from "./custom-pods.ts";
 
 type Files = PodSection["files"];
-/** The content of a file: a text, or bytes in base64. */
+/** The content of a file: a string, or base64-encoded bytes. */
 export type FileContent = Files[string];
 
-/** A ConfigMap holds no more. */
+/** The size limit of a ConfigMap. */
 const mostBytes = 2 ** 20;
 
 const bytesOf = (content: FileContent): Buffer =>
@@ -15,26 +15,26 @@ const bytesOf = (content: FileContent): Buffer =>
 const beginsWith = (bytes: Buffer, ...start: readonly number[]): boolean =>
   start.every((byte, at) => bytes[at] === byte);
 
-/** True for a script that names its interpreter, and for a program of Linux. */
+/** Returns true for a script with a shebang or an ELF binary. */
 export function isProgram(content: FileContent): boolean {
   const bytes = bytesOf(content);
   return beginsWith(bytes, 0x23, 0x21) || beginsWith(bytes, 0x7f, 0x45, 0x4c, 0x46);
 }
 
-/** Files that are too large together. */
+/** Returns a problem if the files together exceed the ConfigMap size limit. */
 export function sizeProblems(path: string, files: Files): Finding[] {
   const bytes = Object.values(files).reduce((sum, content) => sum + bytesOf(content).length, 0);
   const rule = `the files total ${bytes} bytes, and the Kubernetes limit is ${mostBytes}.`;
   return bytes > mostBytes ? [{ path, rule, fix: "Put the largest into the image." }] : [];
 }
 
-/** True for bytes that are mostly letters of English, without control characters. */
+/** Returns true if the bytes are mostly ASCII and contain no control characters. */
 function isWestern(bytes: Buffer): boolean {
   const isControl = (byte: number) => byte < 0x20 && (byte < 0x09 || byte > 0x0d);
   return !bytes.some(isControl) && bytes.filter((byte) => byte > 0x7f).length < bytes.length / 3;
 }
 
-/** What programs trip over in files that people have saved, and what to do; the first that is found is told. */
+/** Common mistakes in saved files that break programs, each with a fix. Only the first match is reported. */
 const obstacles: readonly {
   readonly isIn: (bytes: Buffer, path: string) => boolean;
   readonly rule: string;
@@ -69,7 +69,7 @@ const obstacles: readonly {
   },
 ];
 
-/** Files whose programs will probably trip over them; they get them as they are. */
+/** Returns warnings about files that will probably break their program. The files are still mounted unchanged. */
 export const fileWarnings = (path: string, files: Files): Finding[] =>
   Object.entries(files).flatMap(([name, content]) => {
     const bytes = bytesOf(content);

@@ -6,10 +6,10 @@ import { folderImage } from "../images/folder-image.ts";
 import { cpuSchema, sizeSchema } from "../units.ts";
 import { type NeededSecret, secretPath } from "./system.ts";
 
-/** Names that each pod has a value of its own for; Kubernetes puts it in when the pod starts. */
+/** The environment variable for each per-pod placeholder. Kubernetes substitutes its value when the pod starts. */
 export const podVariables = { name: "ORRERY_POD", host: "ORRERY_HOST", ordinal: "ORRERY_ORDINAL" } as const;
 
-/** Variables of texts for pods: every pod as `{name, host, ordinal}`, those of `groups` by their group. */
+/** The template variables that list pods, each as `{name, host, ordinal}`. `groups` lists its pods by group name. */
 export const podLists = {
   members: "list<map<string, string>>",
   twins: "list<map<string, string>>",
@@ -26,7 +26,7 @@ export const podLanguage = new Language(
 
 const podText = templateField(podLanguage);
 
-/** One key of a Secret of the user's. */
+/** A reference to one key of a user's Secret. */
 const secretValue = z.strictObject({
   secret: secretPath.meta({ description: "The Secret, as <namespace>/<name>.", examples: ["default/node"] }),
   key: z
@@ -48,11 +48,11 @@ export const image = z
     examples: ["quay.io/coreos/etcd:v3.4.23", { build: "./node" }, { packages: ["etcd-server"] }],
   });
 
-/** The name of an image that is made here. */
+/** Returns the name of an image that Orrery builds. */
 export const madeImage = (written: Exclude<z.output<typeof image>, string>): string =>
   "build" in written ? folderImage(written.build) : assembledImage(written);
 
-/** Fields with the program of a pod, beside its image. */
+/** The fields that define a pod's program, other than its image. */
 export const programFields = {
   command: z
     .array(podText)
@@ -86,7 +86,7 @@ const port = z.union([
     .refine((text) => !(Number.parseInt(text, 10) > 65_535), { error: "the highest port is 65535" }),
 ]);
 
-/** Fields of the members, and of every other group of pods. */
+/** The fields shared by the members and all other pod groups. */
 export const podFields = {
   ...programFields,
   env: environment.default({}).meta({
@@ -178,13 +178,13 @@ export const portsFor = (protocol: "TCP" | "UDP", ports: PodSection["ports"]): R
       .map(([name, port]) => [name, Number.parseInt(String(port), 10)]),
   );
 
-/** The port of a name; without a name it is the first one. */
+/** Returns the port with the given name, or the first port if no name is given. */
 export const portOf = (ports: Readonly<Record<string, number>>, name: string | undefined): number | undefined =>
   name === undefined ? Object.values(ports)[0] : ports[name];
 
 export type PodSection = z.output<z.ZodObject<typeof podFields>>;
 
-/** The Secrets that pods read, each with the keys it has to have. */
+/** Returns the Secrets that the pods read, each with its required key. */
 export const secretsOf = (pods: readonly Pick<PodSection, "env">[]): NeededSecret[] =>
   pods.flatMap(({ env }) =>
     Object.entries(env).flatMap(([name, value]) =>

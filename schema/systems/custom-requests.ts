@@ -3,11 +3,11 @@ import { expressionField, Language, templateField } from "../expressions/templat
 import { bracedNumber, digitsInBraces } from "../files/exact-numbers.ts";
 import { durationSchema } from "../units.ts";
 
-/** Variables of a request: the key and the value of the operation. */
+/** The expression environment of a request: the key and the value of the operation. */
 export const requestLanguage = new Language({ key: "string", value: "string" });
-/** Variables of an answer: its status, its text, and the same as JSON. */
+/** The expression environment of a response: its status, its body, and its body parsed as JSON. */
 export const answerLanguage = new Language({ status: "int", body: "string", json: "dyn" });
-/** Variables of `transaction`: those of the request and those of the answer. */
+/** The expression environment of `transaction`, with the variables of both the request and the response. */
 export const transactionLanguage = new Language({
   key: "string",
   value: "string",
@@ -19,7 +19,9 @@ export const transactionLanguage = new Language({
 const methods = ["get", "put", "post", "delete", "patch"] as const;
 const ways = [...methods, "call"] as const;
 
-/** Returns the fields of a request whose texts use the variables of a language. A request has exactly one of the methods. */
+/**
+ * Returns the schema fields of a request whose templates use the given variables. A request sets exactly one method.
+ */
 export const requestFields = (language: Language, examples: { readonly path: string; readonly text: string }) => ({
   ...(Object.fromEntries(
     methods.map((method) => [
@@ -75,7 +77,7 @@ function withoutBigints(value: unknown): unknown {
 
 type AnyRequest = z.output<z.ZodObject<typeof request>>;
 
-/** Refuses requests without a method or with two, and two bodies. */
+/** Validates that a request has exactly one method, at most one body, and valid templates in its JSON body. */
 export function checkRequest(written: AnyRequest, context: z.RefinementCtx, language = requestLanguage): void {
   const add = (message: string) => context.addIssue({ code: "custom", message });
   const named = ways.filter((way) => written[way] !== undefined);
@@ -90,7 +92,7 @@ export function checkRequest(written: AnyRequest, context: z.RefinementCtx, lang
   }
 }
 
-/** All texts in a JSON value, with their places. */
+/** Returns all strings in a JSON value, with their paths. */
 function textsIn(value: unknown, place: readonly (string | number)[] = []): [(string | number)[], string][] {
   if (typeof value === "string") return [[[...place], value]];
   if (typeof value !== "object" || value === null) return [];
@@ -107,7 +109,7 @@ const ok = expressionField(answerLanguage, "bool")
     examples: ["json.ok"],
   });
 
-/** One operation of users. */
+/** One operation of a custom network's workload. */
 export const operationSchema = z
   .strictObject({
     ...request,
@@ -173,7 +175,7 @@ export const operationSchema = z
     examples: [{ get: "/kv/{key}", reads: "body" }],
   });
 
-/** True for a request that has a variable in one of its texts. */
+/** Returns true if one of a request's templates uses the given variable. */
 export const uses = (request: AnyRequest, name: string): boolean =>
   new RegExp(`\\{[^}]*\\b${name}\\b`).test(JSON.stringify(request));
 
@@ -184,7 +186,7 @@ export const prepareSchema = z
   .strictObject({ ...requestFields(noVariables, { path: "/topics/load", text: "3" }), ok })
   .superRefine((written, context) => checkRequest(written, context, noVariables));
 
-/** The question that tells which member leads. */
+/** The request that determines which member is the leader. */
 export const roleSchema = z
   .strictObject({
     ...request,
@@ -208,7 +210,7 @@ export const roleSchema = z
     for (const { message } of error?.issues ?? []) context.addIssue({ code: "custom", path: ["leader"], message });
   });
 
-/** An operation as drivers get it, with its duration in milliseconds. */
+/** An operation as drivers receive it, with `resendAfter` in milliseconds. */
 export const plannedOperationSchema = z.object({
   ...operationSchema.shape,
   resendAfter: z.union([z.literal("never"), z.number()]).optional(),
@@ -218,7 +220,7 @@ export type Operation = z.output<typeof operationSchema>;
 export type RoleQuestion = z.output<typeof roleSchema>;
 export type Request = AnyRequest;
 
-/** The method and the path of a request. */
+/** Returns the HTTP method and the path of a request. */
 export function methodOf(request: Request): {
   readonly method: "GET" | "PUT" | "POST" | "DELETE" | "PATCH";
   readonly path: string;

@@ -4,7 +4,7 @@ import { Language, templateField } from "../expressions/templates.ts";
 import { setupPath } from "../network/setup.ts";
 import { absolutePath, image, type PodSection, podLists } from "./custom-pods.ts";
 
-/** The setup command runs once for the whole network, so its placeholders cannot refer to a current pod. */
+/** The setup command runs once for the entire network, so its placeholders cannot refer to a current pod. */
 export const setupLanguage = new Language(podLists, { forPrograms: true });
 
 export const setupSchema = z
@@ -35,7 +35,7 @@ export const setupSchema = z
 const isInside = (path: string, folder: string): boolean =>
   `${path}/`.startsWith(`${folder}/`) && !/\/\.\.(\/|$)/.test(path);
 
-/** Finds a `copyTo` outside the volume, and mounts that would collide with the result. */
+/** Returns problems for a `copyTo` outside the volume, and for mounts that would collide with the setup result. */
 export function setupProblems(
   { setup, volume }: Pick<PodSection, "volume"> & { readonly setup?: z.output<typeof setupSchema> | undefined },
   groups: readonly (readonly [place: string, pods: PodSection])[],

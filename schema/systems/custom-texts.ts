@@ -2,25 +2,29 @@ import { type Finding, Sample, yamlText } from "../advice/fixes.ts";
 import { restartLoopWarnings } from "../logs/restart-loops.ts";
 import { type PodSection, podLanguage } from "./custom-pods.ts";
 
-/** A text that a program gets. */
+/** A command word, argument or environment value that is passed to a program. */
 interface ProgramText {
   readonly path: string;
   readonly text: string;
-  /** A shell may read it, and fill in its variables. */
+  /** True if a shell may interpret the text and expand its variables. */
   readonly isScript: boolean;
 }
 
-/** `{{ GetInterfaceIP "eth0" }}`, as templates of Go, Jinja and others have it; `{{a: 1}}` and `{{ echo a; }}` are none. */
+/**
+ * Matches Go or Jinja template syntax, such as `{{ GetInterfaceIP "eth0" }}`, but not `{{a: 1}}` or `{{ echo a; }}`.
+ */
 const template = /(?<![{$])\{\{(?!\s*\w+\s*:(?!=))(-?\s*[.$(A-Za-z][^{};]*)\}\}(?!\})/g;
 const ownNames = podLanguage.names.join("|");
-/** `${name}`, which a shell would take for a variable of its own. */
+/** Matches an Orrery placeholder that is written like a shell variable, such as `${name}`. */
 const ownValue = new RegExp(`(?<!\\$)\\$\\{((?:${ownNames})\\b[^{}]*)\\}`, "g");
-/** A variable that a shell or docker compose would fill in. */
+/** Matches a variable that a shell or Docker Compose would expand. */
 const variable = /(?<!\$)\$(?:\{(\w+)[^}]*\}|([A-Z][A-Z0-9_]+))/;
-/** `$$` at the end of a word: the process id in a shell. */
+/** Matches `$$` at the end of a word, which is the process ID in a shell. */
 const processId = /(?<!\$)\$\$(?![\w${(])/g;
 
-/** Settings of pods whose programs get another text than probably meant. */
+/**
+ * Returns warnings about pod commands, arguments and variables that the program would probably not receive as intended.
+ */
 export function textWarnings(section: string, pod: PodSection): Finding[] {
   const empty = Object.entries(pod.env).flatMap(([name, value]) =>
     value === null ? [withoutValue(section, name)] : [],
@@ -40,7 +44,7 @@ function scriptsOf(section: string, { command, args = [], files }: PodSection) {
 }
 
 function textsOf(section: string, { command = [], args = [], env }: PodSection): ProgramText[] {
-  const isScript = [...command, ...args].some((word) => /^-\w*c$/.test(word)); // sh -c, bash -ec
+  const isScript = [...command, ...args].some((word) => /^-\w*c$/.test(word)); // Matches sh -c or bash -ec.
   const words = Object.entries({ command, args }).flatMap(([field, texts]) =>
     texts.map((text, index) => ({ path: `${section}.${field}[${index}]`, text, isScript })),
   );

@@ -80,7 +80,10 @@ type Section = z.output<typeof network>;
 /** Returns the number of members, including twins. */
 export const podCount = ({ replicas, twins }: Section): number => replicas + (twins?.of.length ?? 0);
 
-/** Any program in an image: network, operations and roles are described in the experiment file itself. */
+/**
+ * The system for any containerized program. The experiment file itself defines the network, its operations and its
+ * roles.
+ */
 export const custom = defineSystem({
   system: "custom",
   title: "Custom network",
@@ -209,13 +212,13 @@ const roundingWarnings = (section: Section): Finding[] =>
       fix: "Write text.json(), which keeps them exact.",
     }));
 
-/** The sections of all groups of pods, with their places. */
+/** Returns the sections of all pod groups, with their paths. */
 const podsIn = (section: Section): (readonly [place: string, pods: PodSection])[] => [
   ["network", section],
   ...Object.entries(section.groups).map(([name, group]) => [`network.groups.${name}`, group] as const),
 ];
 
-/** Every request that a section describes, with its place. */
+/** Returns every request that the `network` section defines, with its path. */
 const requestsIn = ({ role, operations, chain, prepare }: Section) => [
   ["prepare", prepare] as const,
   ["role", role] as const,
@@ -245,7 +248,7 @@ function portProblems(section: Section): Finding[] {
   });
 }
 
-/** Transactions that cannot be looked up in blocks. */
+/** Returns a problem for each transaction that cannot be looked up in blocks. */
 const transactionProblems = ({ operations, chain }: Section): Finding[] =>
   Object.entries(operations)
     .filter(
@@ -258,7 +261,7 @@ const transactionProblems = ({ operations, chain }: Section): Finding[] =>
       fix: [{ [`network.operations.${name}.transaction`]: null }, "describe the transactions of a block"],
     }));
 
-/** Functions that are called though there is no module that could have them. */
+/** Returns a problem for each request that calls a function although the network has no connector. */
 const callProblems = (section: Section): Finding[] =>
   requestsIn(section)
     .filter(([, one]) => one?.call !== undefined && section.connector === undefined)

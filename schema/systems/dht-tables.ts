@@ -14,7 +14,7 @@ const measurement = (error: string): TableColumn[] => [
   createdAt,
 ];
 
-/** Tables of the network's database that a run keeps; names and columns are those of parsec. */
+/** The database tables that a run stores in its results. Table and column names match those of parsec. */
 export const dhtTables = {
   nodes_ecs: {
     description: "One row for each start of a member of a DHT network.",

@@ -7,10 +7,7 @@ import { cpuSchema, durationSchema, sizeSchema } from "../units.ts";
 import { dhtTables } from "./dht-tables.ts";
 import { defineSystem, type Load, nodeSelectorTerms } from "./system.ts";
 
-/**
- * Configurations of a member's DHT client: the usual one, optimistic provide, the accelerated client, and a second
- * implementation.
- */
+/** The DHT client variants: standard, optimistic provide, accelerated, and js-libp2p. */
 const clients = ["default", "optprov", "fullrt", "js"] as const;
 
 const fleet = z.strictObject({
@@ -31,7 +28,7 @@ const fleets = [
   { name: "fullrt", count: 8, client: "fullrt" },
 ] as const;
 
-/** Pairs of members in a metric of lookups. */
+/** The two roles in a per-pair lookup metric: the member that published the record and the member that looked it up. */
 const lookups = ["published", "looked"] as const;
 
 /** A Kademlia DHT of libp2p: members publish provider records and look them up. */
@@ -50,15 +47,15 @@ export const dht = defineSystem({
   faults: [...usualFaults],
   isOtherProgram: ({ attributes }) => attributes?.client === "js",
   metrics: {
-    /** Time a member took to publish a record, the median. */
+    /** The median time to publish a record. */
     provide_time: { kind: "duration", operations: ["provide"], merge: "largest", scopes: clients },
-    /** Time until a member had the first provider record, the median. */
+    /** The median time until a lookup received its first provider record. */
     first_record_time: { kind: "duration", operations: ["find"], merge: "largest", scopes: clients, pairs: lookups },
-    /** Lookups that found a record, by all. */
+    /** The fraction of lookups that found a record. */
     found_ratio: { kind: "ratio", operations: ["find"], merge: "share", scopes: clients, pairs: lookups },
-    /** Length of the chain of referrals to the farthest peer that was asked, on average. */
+    /** The mean number of referrals to the farthest peer that a lookup queried. */
     hops: { kind: "count", better: "lower", operations: ["find"], merge: "share", scopes: clients, pairs: lookups },
-    /** Peers that were asked in a lookup, on average. */
+    /** The mean number of peers queried per lookup. */
     peers_asked: {
       kind: "count",
       better: "lower",
@@ -67,7 +64,7 @@ export const dht = defineSystem({
       scopes: clients,
       pairs: lookups,
     },
-    /** Entries of the smallest routing table. */
+    /** The number of entries in the smallest routing table. */
     routing_table_size: { kind: "count", better: "higher", merge: "smallest", scopes: clients },
   },
   tables: dhtTables,
@@ -147,7 +144,7 @@ export const dht = defineSystem({
     })
     .prefault({})
     .meta({ description: "Records that the driver publishes." }),
-  /** Measurements that still wait for the database. */
+  /** Allows time for pending measurements to reach the database. */
   timeAroundLoad: () => ({ beforeMs: 30_000, afterMs: 60_000 }),
   members: ({ fleets }) => membersOf(fleets),
   holders: ({ fleets }) =>

@@ -8,30 +8,33 @@ import { quorum } from "./quorum.ts";
 import type { SystemDefinition } from "./system.ts";
 
 /**
- * Every system an experiment can describe. Adding one is a line here and a line in components/systems.ts; those of packages
- * are added by `addSystem`.
+ * All systems that an experiment can use. To add a built-in system, add a line here and in components/systems.ts.
+ * `addSystem` registers the systems of external packages.
  */
 export const systems = { ceramic, custom, dht, kv, mesh, quorum } as const;
 
 export type SystemName = keyof typeof systems;
 export const systemNames = (): SystemName[] => Object.keys(systems) as SystemName[];
-/** The systems that come with Orrery. */
+/** The systems that ship with Orrery. */
 export const builtInSystems: readonly SystemName[] = systemNames();
 
-/** The system of a first experiment: the quickest to deploy. */
+/** The system for a user's first experiment, because it deploys fastest. */
 export const firstSystem: SystemName = "kv";
 
 type AnyNetwork = z.output<(typeof systems)[SystemName]["network"]>;
 
-/** A definition without knowledge of which system it is of. */
+/** The definition of any system. */
 export type AnySystem = SystemDefinition<SystemName, z.ZodType<AnyNetwork>, z.ZodType>;
 
-/** The definition that fits a network section, to be asked about it. */
+/** Returns the system definition for a `network` section. */
 export function systemOf(network: AnyNetwork): AnySystem {
   return withDescribed(systems[network.system] as AnySystem, network);
 }
 
-/** A definition with what a `network` section adds to it; the section may not have been checked yet. */
+/**
+ * Returns a definition merged with the parts that its `network` section determines. The section may not be validated
+ * yet.
+ */
 export function withDescribed<Definition extends Pick<AnySystem, "described">>(
   definition: Definition,
   network: unknown,

@@ -10,7 +10,7 @@ import { defineSystem, keyDistribution, type Load, nodeSelectorTerms } from "./s
 
 export const kvMembers = { least: 2, most: 9 };
 
-/** A replicated key-value store: OmniPaxos over persistent logs, every member accepts every request. */
+/** A replicated key-value store that runs OmniPaxos over persistent logs. Every member accepts every request. */
 export const kv = defineSystem({
   system: "kv",
   title: "Key-value store",
@@ -140,7 +140,10 @@ interface Values {
   readonly distribution: "uniform" | "zipfian";
 }
 
-/** A member that was away receives a second state beside its own; nodes/kv/README.md says more. */
+/**
+ * Warns if the volumes are too small for the load. A member that was down stores a received copy of the state next to
+ * its own. See nodes/kv/README.md.
+ */
 function storageWarnings(
   storage: number,
   { operations, arrival, phases, workers, parameters }: Load<Values>,
@@ -153,11 +156,12 @@ function storageWarnings(
   const writes = (sent * (operations.put ?? 0)) / weights;
   const all = keys * workers;
   const sampled = Math.min(writes * sampledShare, workers * sampledKeysOf(workers, { keys, valueSize }));
-  const written = Math.floor(sampled + all * (1 - Math.exp((sampled - writes) / all))); // some keys are drawn twice, others not yet
+  // Some keys are drawn twice, and others not at all.
+  const written = Math.floor(sampled + all * (1 - Math.exp((sampled - writes) / all)));
   const room = storage * 0.4;
   const bytes = written * storedBytes(valueSize);
   if (bytes <= room) return [];
-  const fewerKeys = Math.floor(room / 1.5 / storedBytes(valueSize) / workers); // the sample takes half as much
+  const fewerKeys = Math.floor(room / 1.5 / storedBytes(valueSize) / workers); // The read-back sample adds 50 %.
   return [
     {
       path: "network.storage",
@@ -170,7 +174,10 @@ function storageWarnings(
   ];
 }
 
-/** Bytes that a value takes on a member's volume, with its key, as `footprint` in nodes/kv/src/store/totals.rs has them. */
+/**
+ * Returns the bytes that a value and its key use on a member's volume. Mirrors `footprint` in
+ * nodes/kv/src/store/totals.rs.
+ */
 function storedBytes(valueSize: number): number {
   const bytes = valueSize + 48;
   return bytes > 4096 / 3 ? Math.max(4096, 2 ** Math.ceil(Math.log2(bytes))) : bytes * 1.5;

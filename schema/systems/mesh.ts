@@ -6,16 +6,16 @@ import { mostPods } from "../network/member-pods.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
 import { defineSystem, type Load, nodeSelectorTerms, secretPath } from "./system.ts";
 
-/** Ways to connect peers, see nodes/mesh/src/graph.rs. */
+/** The supported topologies. See nodes/mesh/src/graph.rs. */
 const graphs = ["full", "ring", "star", "tree", "random", "local"] as const;
 
 /**
- * Two cores carry 60,000 updates per second; with more, peers wait for the machine and not for the network. More than 200 peers need
- * more than one machine, so their limit grows with them.
+ * Returns the update rate limit. Two cores handle 60,000 updates per second, and above that the machine is the
+ * bottleneck. More than 200 peers need several machines, so the limit then grows with the number of peers.
  */
 const mostUpdatesPerSecond = (peers: number): number => 300 * Math.max(200, peers);
 
-/** A mesh of peers that share one document and pass its changes on to their neighbours. */
+/** A mesh of peers that share one document and forward its changes to their neighbors. */
 export const mesh = defineSystem({
   system: "mesh",
   title: "Mesh network",
@@ -24,7 +24,7 @@ export const mesh = defineSystem({
   writes: ["write"],
   judged: { lost_writes: ["write"], replication: [] },
   reportsDelivery: true,
-  // Peers measure the load themselves, by their own clocks.
+  // Clock faults are excluded because peers measure the load with their own clocks.
   faults: [...usualFaults.filter((kind) => kind !== "clock"), "rewire"],
   series: [
     { name: "mesh_links", title: "Neighbours of a peer", unit: "short", query: "orrery_mesh_links", label: "pod" },
@@ -104,7 +104,7 @@ export const mesh = defineSystem({
     })
     .prefault({})
     .meta({ description: "Background writes that peers make on their own, in addition to the operations." }),
-  /** All peers get the plan before, and tell what they measured afterwards. */
+  /** All peers receive the write plan before the load, and report their measurements afterward. */
   timeAroundLoad: () => ({ beforeMs: 60_000, afterMs: 60_000 }),
   members: ({ peers }) => peers,
   holders: ({ peers }) => ({ peer: peers }),
@@ -161,14 +161,14 @@ interface Shape {
   readonly degree: number;
 }
 
-/** Links of a network in which all are connected with all. */
+/** Returns the number of links in a fully connected network. */
 const allLinks = ({ peers }: Shape): number => (peers * (peers - 1)) / 2;
 
-/** All are connected with all; a local network begins with four such peers. */
+/** Returns true if the network is fully connected. A `local` network starts with four fully connected peers. */
 const isFull = (network: Shape): boolean =>
   network.graph === "local" ? network.peers <= 4 : linksOf(network) === allLinks(network);
 
-/** Most links that the network is made with; a local one has about four for each peer. */
+/** Returns the maximum number of links that the network is created with. A `local` network has about four per peer. */
 function linksOf(network: Shape): number {
   const { graph, peers, degree } = network;
   const links = { full: allLinks(network), ring: peers, star: peers - 1, tree: peers - 1 };
@@ -176,7 +176,10 @@ function linksOf(network: Shape): number {
   return Math.min(allLinks(network), most[graph]);
 }
 
-/** Refuses more updates than a machine can carry: a write goes over each link, and over most of them both ways. */
+/**
+ * Returns a problem if the update rate exceeds what a machine can handle. Each write crosses every link, and most links
+ * in both directions.
+ */
 function trafficProblems(network: Shape, { parameters: { interval } }: Load<{ readonly interval: number }>): Finding[] {
   const { graph, peers } = network;
   const perWrite = 2 * linksOf(network) - peers + 1;
@@ -195,18 +198,20 @@ function trafficProblems(network: Shape, { parameters: { interval } }: Load<{ re
   ];
 }
 
-/** Longest document that a peer can send, in bytes: a frame of nodes/mesh/src/frame.rs has to hold it. */
+/** The largest document that a peer can send. It must fit in one frame (nodes/mesh/src/frame.rs). */
 const longestDocument = 60 * 2 ** 20;
-/** Memory that a peer has taken while it received a whole document, as measured: six times that, and so much beside it. */
+/**
+ * The measured memory use of a peer that receives a full document: six times the document size, plus a fixed overhead.
+ */
 const copies = 6;
 const memoryBeside = 8 * 2 ** 20;
 
-/** Refuses documents that a peer could not hold, or not send to one that was killed. */
+/** Returns a problem if the document is too large for a peer to hold or to send to a restarted peer. */
 function documentProblems(
   { peers, memory, image }: { readonly peers: number; readonly memory: number; readonly image?: string | undefined },
   { entries, valueSize }: { readonly entries: number; readonly valueSize: number },
 ): Finding[] {
-  if (image !== undefined) return []; // which keeps it as it likes
+  if (image !== undefined) return []; // A custom image may store the document differently.
   const document = (entries + peers) * valueSize;
   const most = Math.min(longestDocument, (memory - memoryBeside) / copies);
   if (document <= most) return [];

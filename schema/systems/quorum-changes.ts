@@ -2,7 +2,10 @@ import type { Problem } from "../errors.ts";
 import type { Endpoint } from "../run/spec.ts";
 import { type QuorumSection as Network, quorumOf } from "./quorum-network.ts";
 
-/** The remaining nodes vote out those that leave, so there have to be enough of them for the chain to go on. */
+/**
+ * Returns a problem if a scale-down leaves too few validators for a quorum. The remaining validators must vote out the
+ * removed ones.
+ */
 export function changeProblems({ consensus, nodes }: Network, deployed: readonly Endpoint[]): Problem[] {
   const validators = deployed.filter(({ group }) => group === "validator");
   const staying = validators.filter(({ ordinal }) => ordinal < nodes).length;

@@ -2,35 +2,35 @@ import { type Finding, orLess, orMore } from "../advice/fixes.ts";
 import { formatBytes } from "../units.ts";
 import type { Load } from "./system.ts";
 
-/** Gas of a plain transfer. */
+/** The gas cost of a plain transfer. */
 export const transferGas = 21_000;
-/** Bytes of code of the contract that drivers deploy (workloads/quorum/contracts). */
+/** The code size of the contract that drivers deploy (workloads/quorum/contracts). */
 export const contractBytes = 986;
-/** Gas that deploying it takes: 16 for each byte that is sent and 200 for each that is kept. */
+/** The gas cost of deploying that contract, including 16 per byte sent and 200 per byte stored. */
 export const deployGas = transferGas + 32_000 + contractBytes * (16 + 200) + 100_000;
 
 const wordBytes = 32;
 
 /**
- * Gas that a `put` of some bytes takes at most: every word of storage new (22,100 gas, EIP-2929), every byte of data not
- * zero (16 gas, EIP-2028).
+ * Returns the worst-case gas cost of a `put`, in which every storage word is new (22,100 gas, EIP-2929) and every data
+ * byte is nonzero (16 gas, EIP-2028).
  */
 export function putGas(valueBytes: number): number {
   const words = Math.ceil(valueBytes / wordBytes);
   return 60_000 + (words + 2) * (22_100 + 600) + 16 * (valueBytes + 4 * wordBytes);
 }
 
-/** The most bytes of which a `put` fits into so much gas. */
+/** Returns the largest value size, in bytes, whose `put` fits in the given gas. */
 function bytesWithin(gas: number): number {
   let bytes = Math.floor(gas / ((22_100 + 600) / wordBytes + 16));
   while (bytes > 0 && putGas(bytes) > gas) bytes -= 1;
   return bytes;
 }
 
-/** Operations that write a value, whose gas goes by its size. */
+/** The operations that write a value, whose gas cost depends on the value size. */
 const puts = ["contract_call", "private_transfer"];
 
-/** Refuses values whose transactions would take more gas than a block has. */
+/** Returns a problem if a transaction would need more gas than the block gas limit. */
 export function gasProblems(gasLimit: number, { operations, parameters }: Load<{ valueSize: number }>): Finding[] {
   const { valueSize } = parameters;
   const operation = puts.find((name) => operations[name] !== undefined);

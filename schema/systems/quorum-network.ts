@@ -9,12 +9,14 @@ import { nodeSelectorTerms } from "./system.ts";
 const clients = ["goquorum", "geth"] as const;
 const consensuses = ["qbft", "ibft", "raft", "clique"] as const;
 const layouts = ["one-set", "set-per-node"] as const;
-/** Objects per node are the exception, and bounded. */
+/**
+ * The maximum number of nodes in the `set-per-node` layout, which creates separate Kubernetes objects for each node.
+ */
 export const maxSets = 16;
 const managers = ["auto", "tessera", "stand-in"] as const;
 const privacies = ["none", "constellation", "tessera"] as const;
 
-/** Private transactions that each consensus of each client can carry. Everything else is refused. */
+/** The privacy modes that each client supports with each consensus algorithm. All other combinations are rejected. */
 export const combinations: Readonly<
   Record<(typeof clients)[number], Partial<Record<(typeof consensuses)[number], readonly (typeof privacies)[number][]>>>
 > = {
@@ -23,8 +25,8 @@ export const combinations: Readonly<
 };
 
 /**
- * Time for a contract that drivers make before the load to be in a block, ms: less than the 180 s that they wait for each
- * other.
+ * The time limit for a contract that drivers deploy before the load to be included in a block. It is below the 180 s
+ * that workers wait for each other.
  */
 export const contractLimitMs = 120_000;
 
@@ -38,7 +40,7 @@ const weiSchema = z
   })
   .refine((text) => weiOf(text) < maxWei, { error: "a balance has at most 256 bits" });
 
-/** Wei in a balance such as `"5 ether"` or `"1000000"`. */
+/** Converts a balance such as `"5 ether"` or `"1000000"` to wei. */
 export function weiOf(balance: string): bigint {
   const [amount = "", unit] = balance.split(" ");
   return /^\d+$/.test(amount) ? BigInt(amount) * (unit === "ether" ? ether : 1n) : 0n;
@@ -187,27 +189,36 @@ export const quorumNetwork = z
   })
   .meta({ description: "An Ethereum network of GoQuorum or geth nodes." });
 
-/** The `network` section of a quorum experiment, resolved. */
+/** The parsed `network` section of a Quorum experiment. */
 export type QuorumSection = z.output<typeof quorumNetwork>;
 
-/** True when private-transaction managers are Tessera itself: where images can be pulled, by default. */
+/**
+ * Returns true if the private transaction managers are the real Tessera. `auto` selects Tessera if images can be
+ * pulled.
+ */
 export const usesTessera = (
   { privacy, manager }: Pick<QuorumSection, "privacy" | "manager">,
   pulls: boolean,
 ): boolean => privacy === "tessera" && (manager === "tessera" || (manager === "auto" && pulls));
 
-/** True when there is a bootnode. Raft lists its nodes and asks nobody, so it has one only if an address names it. */
+/**
+ * Returns true if the network has a bootnode. Raft uses a static peer list, so by default it has a bootnode only if
+ * `addresses` includes one.
+ */
 export const hasBootnode = ({ bootnode, consensus, addresses, twins }: QuorumSection): boolean =>
   bootnode ?? (twins === undefined && (consensus !== "raft" || addresses.bootnode !== undefined));
 
 /** Returns the number of nodes, including twins. */
 export const podCount = ({ nodes, twins }: QuorumSection): number => nodes + (twins?.of.length ?? 0);
 
-/** Nodes that make blocks. */
+/** Returns the number of nodes that produce blocks. */
 export const validatorsOf = ({ nodes, validators }: Pick<QuorumSection, "nodes" | "validators">): number =>
   validators ?? nodes;
 
-/** Validators a chain needs to go on: a majority, or two thirds. */
+/**
+ * Returns the number of validators that a chain needs to make progress: two thirds for QBFT and IBFT, otherwise a
+ * majority.
+ */
 export function quorumOf(consensus: QuorumSection["consensus"], validators: number): number {
   const byThirds = consensus === "qbft" || consensus === "ibft";
   return byThirds ? Math.ceil((2 * validators) / 3) : Math.floor(validators / 2) + 1;

@@ -14,12 +14,12 @@ import { racecourseProblems } from "./quorum-racecourse.ts";
 import { twinProblems } from "./quorum-twins.ts";
 import type { Load } from "./system.ts";
 
-/** Operations that are transactions. */
+/** The operations that send a transaction. */
 export const quorumWrites = ["transfer", "contract_call", "private_transfer", "deploy"];
-/** Operations on contracts that drivers make before the load. */
+/** The operations that use a contract that drivers deploy before the load. */
 const onContracts = ["contract_call", "contract_read", "private_transfer"];
 
-/** Refuses faults that volumes of this network cannot have. */
+/** Returns a problem for each fault that this network's volumes do not support. */
 export const faultProblems = (
   { layout, volumes }: Pick<Network, "layout" | "volumes">,
   faults: readonly { readonly kind: FaultKind }[],
@@ -76,7 +76,8 @@ export function networkProblems(section: Network): Finding[] {
             { "network.volumes": null },
           ],
         },
-      // Signed for chain 1 (EIP-155) a transaction has `v` 37 or 38, by which GoQuorum knows private ones.
+      // A transaction signed for chain 1 (EIP-155) has a `v` of 37 or 38, which GoQuorum uses to mark private
+      // transactions.
       client === "goquorum" &&
         chainId === 1 && {
           path: "network.chainId",
@@ -159,7 +160,7 @@ export function loadProblems(section: Network, load: Load<{ valueSize: number }>
   const others = carried ? {} : { "network.client": "goquorum", "network.consensus": "qbft" };
   const isOnly = Object.keys(operations).length === 1;
   const needsContract = onContracts.find((name) => operations[name] !== undefined);
-  const longestMs = contractLimitMs / 2; // a transaction may be in the second block after it was sent only
+  const longestMs = contractLimitMs / 2; // A transaction may be included only in the second block after it was sent.
   return [
     ...found(
       privacy === "none" &&
@@ -207,7 +208,7 @@ export function quorumWarnings(section: Network, { operations, timeout }: Load):
           { [field]: 1 },
         ],
       },
-    // Transactions that are sent soon after a block are given up before the next one.
+    // Transactions that are sent just after a block would time out before the next block.
     waits !== undefined &&
       timeout <= blockPeriod && {
         path: "workload.timeout",

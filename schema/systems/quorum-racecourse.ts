@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { Finding } from "../advice/fixes.ts";
 
-/** Its port is that of the original's page. */
+/** The Racecourse web page. It uses the same port as the original Racecourse app. */
 export const racecoursePage = { name: "racecourse", port: 3000, setting: "racecourse" } as const;
 
-/** The `network.racecourse` section of a quorum experiment: the web app, if there is to be one. */
+/** The `network.racecourse` section of a Quorum experiment, which enables the Racecourse web app. */
 export const racecourseSchema = z
   .strictObject({
     replicas: z.int().min(1).max(9).default(1).meta({
@@ -43,7 +43,7 @@ export const racecourseSchema = z
 
 export type RacecourseSection = z.output<typeof racecourseSchema>;
 
-/** Problems that no single field shows. */
+/** Returns the problems that involve several fields of the section. */
 export function racecourseProblems(section: RacecourseSection | undefined): Finding[] {
   return section?.tls !== undefined && section.host === undefined
     ? [

@@ -1,6 +1,6 @@
 import type { Series } from "./system.ts";
 
-/** Series from geth's own metrics; empty for networks without it. */
+/** The series derived from geth's metrics. They are empty for networks that do not run geth. */
 export const quorumSeries: readonly Series[] = [
   { name: "quorum_height", title: "Height", unit: "short", query: "chain_head_block", label: "pod" },
   {
@@ -18,7 +18,8 @@ export const quorumSeries: readonly Series[] = [
     label: "pod",
   },
   {
-    // GoQuorum 22.7.4 counts no rounds of qbft: startNewRound compares the new one with itself. It does count messages.
+    // GoQuorum 22.7.4 does not count QBFT rounds, because startNewRound compares the new round with itself. It does
+    // count messages.
     name: "quorum_round_change_messages",
     title: "Round-change messages by node that received them (qbft)",
     unit: "short",

@@ -28,7 +28,7 @@ const referenceSchema = z
 
 const operations = ["transfer", "contract_call", "contract_read", "private_transfer", "deploy"] as const;
 
-/** A chain of blocks that nodes agree on, with private transactions and a web app if asked for. */
+/** An Ethereum blockchain of GoQuorum or geth nodes, with optional private transactions and an optional web app. */
 export const quorum = defineSystem({
   system: "quorum",
   title: "Quorum network",
@@ -47,9 +47,9 @@ export const quorum = defineSystem({
   faults: [...usualFaults, ...volumeFaults],
   faultProblems,
   metrics: {
-    /** Transfers per second of a sender that does nothing but send, before the load. */
+    /** The transfers per second of a minimal raw sender, measured before the load. */
     reference_rate: { kind: "rate", parameter: "reference", merge: "sum" },
-    /** Transfers per second of the connector, divided by that; both by one worker alone. */
+    /** The connector's transfers per second divided by `reference_rate`. One worker measures both. */
     reference_ratio: {
       kind: "ratio",
       better: "higher",
@@ -61,7 +61,7 @@ export const quorum = defineSystem({
       },
     },
   },
-  /** Until the transaction was in a block. */
+  /** The time until a transaction is included in a block. */
   times: { inclusion: quorumWrites },
   network: quorumNetwork,
   parameters: z
@@ -91,7 +91,7 @@ export const quorum = defineSystem({
   warnings: quorumWarnings,
 });
 
-/** By the names that nodes of each consensus give their roles. */
+/** Returns the number of nodes per role, using the role names of the consensus algorithm. */
 function holdersOf(section: QuorumSection): Readonly<Record<string, number>> {
   const { consensus, nodes } = section;
   const validators = validatorsOf(section);

@@ -10,7 +10,7 @@ import type { MeasuredSystem } from "../objectives/metrics.ts";
 import type { Endpoint } from "../run/spec.ts";
 import type { ChangingArrival } from "../workload/schedule.ts";
 
-/** The `workload` section as a system's own checks see it; durations in ms. */
+/** The `workload` section as passed to a system's validation functions. Durations are in milliseconds. */
 export interface Load<Parameters = unknown> {
   readonly operations: Readonly<Record<string, number | undefined>>;
   readonly arrival: ({ readonly rate: number } | { readonly users: number }) & ChangingArrival;
@@ -20,7 +20,7 @@ export interface Load<Parameters = unknown> {
   readonly parameters: Parameters;
 }
 
-/** A requirement of Kubernetes on a label or field of a node. */
+/** A Kubernetes node selector requirement on a label or field. */
 export const selectorRequirement = z.strictObject({
   key: z.string().min(1),
   operator: z.enum(["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"]),
@@ -40,7 +40,7 @@ export const keyDistribution = z
   .default("uniform")
   .meta({ description: "Key distribution; zipfian uses exponent 0.99, as in YCSB." });
 
-/** `<namespace>/<name>` of a Secret of the user's. */
+/** A reference to a user's Secret, as `<namespace>/<name>`. */
 export const secretPath = z.string().regex(/^[a-z0-9-]+\/[a-z0-9.-]+$/, {
   error: 'a Secret is written as "<namespace>/<name>"',
 });
@@ -52,14 +52,14 @@ interface AnySection<Name extends string> {
   readonly links?: z.output<typeof networkLinks>;
 }
 
-/** One thing that Prometheus can be asked about a system: a panel of its dashboard, and kept of a run. */
+/** A Prometheus query for a system. It becomes a dashboard panel, and its data is stored with each run. */
 export interface Series {
   /** Name in `metrics.json`. */
   readonly name: string;
   readonly title: string;
-  /** Grafana's name of the unit. */
+  /** The Grafana unit ID. */
   readonly unit: string;
-  /** PromQL; one series for each value of `label`. */
+  /** The PromQL query. It returns one series for each value of `label`. */
   readonly query: string;
   readonly label: string;
 }
@@ -85,130 +85,144 @@ export interface ResultTable {
   readonly columns: readonly TableColumn[];
 }
 
-/** A web page that a network can have; `orrery open` finds it. */
+/** A web page that a network can serve, which `orrery open` finds. */
 export interface Page {
   /** Name of its Service and Ingress, and value of the label `app.kubernetes.io/name` of its pods. */
   readonly name: string;
   readonly port: number;
-  /** Field of the `network` section that asks for it. */
+  /** The field of the `network` section that enables the page. */
   readonly setting: string;
 }
 
-/** The request that tells whom a member is connected to. */
+/** The request that lists the peers that a member is connected to. */
 export interface ConnectionsRequest {
   /** Port of the member's pod. */
   readonly port: string;
   readonly path: string;
-  /** Ids of the others, as the member's attribute `peerId` has its own. */
+  /** Extracts the peer IDs from the response, in the format of the member attribute `peerId`. */
   readonly idsIn: (answer: unknown) => readonly string[];
 }
 
-/** A Secret of the user's that a network reads. */
+/** A user's Secret that a network requires. */
 export interface NeededSecret {
-  /** Field of the `network` section that names it. */
+  /** The field of the `network` section that names the Secret. */
   readonly setting: string;
   /** `<namespace>/<name>`. */
   readonly path: string;
-  /** The content that its first key must have. */
+  /** A description of the required content, for error messages. */
   readonly holds: string;
-  /** @param data as Kubernetes has it, in base64 */
+  /** @param data The Secret's `data` field, with base64 values */
   readonly isUsable: (data: Readonly<Record<string, string>>) => boolean;
 }
 
-/** All that shared code needs to know of a system. One such definition per system, listed in `index.ts`. */
+/** Everything that shared code needs to know about a system. Each system has one definition, listed in `index.ts`. */
 export interface SystemDefinition<
   Name extends string,
   Network extends z.ZodType<AnySection<Name>>,
   Parameters extends z.ZodType,
 > extends MeasuredSystem {
   readonly system: Name;
-  /** Its name for people, as the title of its dashboard. */
+  /** The display name, which is also the dashboard title. */
   readonly title: string;
-  /** Roles members can hold, for fault targets. */
+  /** The roles that members can hold, for fault targets. */
   readonly roles: readonly [string, ...string[]];
-  /** Operations that are sent only because of another's answer, with the most of them after one; absent: none. */
+  /**
+   * Returns the operations that are sent only as follow-ups to another operation, each with its maximum count per
+   * operation.
+   */
   readonly followUps?: (network: z.output<Network>) => Readonly<Record<string, number>>;
   /** The operations that change state; failover and replication are measured on them. */
   readonly writes: readonly string[];
-  /** The reason why one of its own metrics would have no value here, and the edit that helps, if that is not to judge the metric as a whole; absent: all have. */
+  /**
+   * Returns the reason why a system-specific metric would have no value in this experiment, or undefined if it has one.
+   * `fix` defaults to using the metric without scopes.
+   */
   readonly metricProblem?: (
     metric: { readonly name: string; readonly scopes: readonly string[] },
     network: z.output<Network>,
     load: Load<z.output<Parameters>>,
   ) => { readonly rule: string; readonly fix?: Edit } | undefined;
   /**
-   * What the `network` section itself decides, for systems that experiments describe. The section may not have been checked yet.
-   * Absent: nothing.
+   * Returns the parts of the definition that the `network` section determines, such as user-defined operations. The
+   * section may not be validated yet.
    */
   readonly described?: (network: Readonly<Record<string, unknown>>) => Described;
-  /** Parts of the section that drivers and conductor need besides the members; absent: none. */
+  /** Returns the parts of the section that the drivers and the conductor need in addition to the member endpoints. */
   readonly client?: (network: z.output<Network>) => Readonly<Record<string, unknown>>;
   /** For systems with `hasBlocks`: the number of blocks on top of a final block, and the longest wait after the load in ms. */
   readonly finality?: (network: z.output<Network>) => { readonly depth: number; readonly settle?: number | undefined };
   /** Lets faults select members by voting weight and as twins. `described` provides the values of an experiment. */
   readonly validators?: Validators;
-  /** Kinds of faults that its members can take; those on links every system can take. */
+  /** The member fault kinds that the system supports. Every system supports all link faults. */
   readonly faults: readonly MemberFaultKind[];
-  /** Upgrades of its members; absent: they change the `image` of the section. */
+  /** The schema of an upgrade action. By default, an upgrade changes the section's `image`. */
   readonly upgrade?: z.ZodType<Upgrade>;
-  /** Members that run another program than that image, which upgrades leave alone; absent: none do. */
+  /** Returns true for a member that does not run the section's image, so that upgrades skip it. */
   readonly isOtherProgram?: (member: Endpoint) => boolean;
   /** The `network` section. */
   readonly network: Network;
   /** The `workload.parameters` section. */
   readonly parameters: Parameters;
-  /** Members that answer operations, which fault targets and replication count. */
+  /** Returns the number of members that serve operations. Fault targets and replication checks use this number. */
   readonly members: (network: z.output<Network>) => number;
-  /** Most members that can hold each role at one time; a role that is left out is held by none. */
+  /**
+   * Returns the maximum number of members that can hold each role at the same time. No member holds an omitted role.
+   */
   readonly holders: (network: z.output<Network>) => Readonly<Record<string, number>>;
-  /** Highest CPU limit of the containers of a member, in cores; 0 without one. */
+  /** Returns the highest CPU limit of a member's containers, in cores, or 0 if there is no limit. */
   readonly cpuLimit: (network: z.output<Network>) => number;
   /**
-   * Names of the images its pods run, as images/table.ts has them; those the section replaces are left out.
+   * Returns the names of the images that the pods run, as listed in images/table.ts, except those that the section
+   * overrides.
    *
-   * @param pulls True where images of public registries may be among them.
+   * @param pulls True if the cluster can pull images from public registries.
    */
   readonly images: (network: z.output<Network>, pulls: boolean) => readonly string[];
-  /** Problems that no single field shows: impossible quorums, combinations that do not exist. */
+  /** Returns the problems that involve several fields, such as impossible quorums or unsupported combinations. */
   readonly problems: (network: z.output<Network>) => readonly Finding[];
-  /** Reasons why this network cannot carry out that load: operations it does not have, limits it would exceed. */
+  /** Returns the reasons why the network cannot serve the load, such as unsupported operations or exceeded limits. */
   readonly loadProblems: (network: z.output<Network>, load: Load<z.output<Parameters>>) => readonly Finding[];
-  /** Reasons why this network cannot take faults that its members can take in others; absent: none. */
+  /** Returns the reasons why this network configuration does not support faults that the system otherwise supports. */
   readonly faultProblems?: (
     network: z.output<Network>,
     faults: readonly { readonly kind: FaultKind }[],
   ) => readonly Finding[];
-  /** Time drivers may take before and after the load for what its parameters ask for, ms; absent: no time. */
+  /**
+   * Returns the additional time that drivers may need before and after the load for the given parameters. Default:
+   * none.
+   */
   readonly timeAroundLoad?: (parameters: z.output<Parameters>) => {
     readonly beforeMs: number;
     readonly afterMs: number;
   };
-  /** Secrets that must be there before it is deployed; absent: none. */
+  /** Returns the Secrets that must exist before the network is deployed. */
   readonly secrets?: (network: z.output<Network>) => readonly NeededSecret[];
-  /** Tables by name, `workers/<i>/<name>.parquet` in the results; absent: none. */
+  /** Additional result tables by name, stored as `workers/<i>/<name>.parquet`. */
   readonly tables?: Readonly<Record<string, ResultTable>>;
-  /** Series that Prometheus has of its members. */
+  /** The Prometheus queries for the members' metrics. */
   readonly series: readonly Series[];
   readonly pages: readonly Page[];
-  /** Absent where members do not tell whom they are connected to; undefined for a member that does not. */
+  /** Returns the request that lists a member's connections, or undefined if the member does not report them. */
   readonly connections?: (member: Endpoint) => ConnectionsRequest | undefined;
-  /** Absent where members cannot change while the network serves. */
+  /** Present if the membership can change while the network is serving. */
   readonly resizable?: {
-    /** Fewest and most members. */
+    /** The minimum and maximum number of members. */
     readonly least: number;
     readonly most: number;
-    /** The section with another number of members. */
+    /** Returns the section with the given number of members. */
     readonly to: (network: z.output<Network>, members: number) => z.output<Network>;
   };
-  /** Reasons why a deployed network, whose members are given, cannot be made this one in a single step. */
+  /**
+   * Returns the reasons why a deployed network with the given members cannot be updated to this one in a single step.
+   */
   readonly changeProblems?: (network: z.output<Network>, deployed: readonly Endpoint[]) => readonly Problem[];
-  /** The way a restarted member catches up; shown in the report when this is not automatic. */
+  /** How a restarted member catches up. The report shows this if catching up is not automatic. */
   readonly catchUp?: { readonly text: string; readonly fix: string };
-  /** Remarks on settings that are allowed but probably not meant, and on loads that may suffer. */
+  /** Returns warnings about settings that are valid but probably unintended, or that may degrade the load. */
   readonly warnings: (network: z.output<Network>, load: Load<z.output<Parameters>>) => readonly Finding[];
 }
 
-/** Parts of a definition that experiments can describe. */
+/** The parts of a system definition that an experiment's `network` section can determine. */
 export type Described = Pick<
   SystemDefinition<string, z.ZodType<AnySection<string>>, z.ZodType>,
   "operations" | "writes" | "validators" | keyof CheckedSystem
@@ -216,7 +230,7 @@ export type Described = Pick<
 
 const noParameters = z.strictObject({}).prefault({});
 
-/** The parts that a definition can leave out, as they are then. */
+/** The defaults for the optional parts of a definition. */
 const usual = {
   metrics: {},
   times: {},
@@ -230,7 +244,7 @@ const usual = {
   pages: [],
 };
 
-/** A definition as it is written. */
+/** The input of `defineSystem`, in which the parts with defaults are optional. */
 type WrittenDefinition<Definition> = Omit<Definition, keyof typeof usual> &
   Partial<Pick<Definition, keyof typeof usual & keyof Definition>>;
 

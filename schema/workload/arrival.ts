@@ -12,7 +12,7 @@ const thinkTime = durationSchema({ max: "1h" })
   .prefault("0ms")
   .meta({ description: "Time that a user waits between two operations." });
 
-/** Words that objectives have for other times. */
+/** Names that objectives already use for other time windows. */
 const reserved = ["measure", "run"];
 
 const stageName = z
@@ -28,7 +28,7 @@ const stageName = z
     examples: ["rush"],
   });
 
-/** TypeScript does not follow fields that are named by a parameter. */
+/** A stage as written. TypeScript cannot infer this type, because one field name is computed. */
 interface WrittenStage {
   readonly name?: string;
   readonly rate?: number;
@@ -38,9 +38,10 @@ interface WrittenStage {
 }
 
 /**
- * Levels one after the other, from the start of the measure phase: one is held, or reached evenly from the one before.
+ * Returns the schema of consecutive load stages, starting with the measure phase. Each stage holds a constant level or
+ * ramps linearly from the previous level.
  *
- * @param name Field of a level that is held
+ * @param name The name of the field that sets a constant level
  */
 const stagesOf = (name: "rate" | "users", level: z.ZodType<number>, example: unknown) =>
   z
@@ -105,7 +106,7 @@ const peaks = z
   .refine((written: Peaks) => written.for < written.every, { error: "a peak must end before the next one starts" })
   .meta({ description: "Short, periodic bursts at a different rate." });
 
-/** The `arrival` section: a rate or a number of users, each the same all the time or changing in stages. */
+/** The `arrival` section: a rate or a number of users, either constant or changing in stages. */
 export const arrivalSchema = z
   .union(
     [

@@ -2,28 +2,31 @@ import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
 import { lengthOf, levelsOf, type Stretch, scheduleOf } from "./schedule.ts";
 
-/** The number of operations that a load sends in some time, as far as its file says. */
+/** The number of operations that a load is expected to send in a period, estimated from the experiment file. */
 export interface ExpectedOperations {
-  /** Mean; or, where users wait for answers, the most that they come to. */
+  /** The mean for an open load, or the upper bound for a closed load. */
   readonly count: number;
-  /** Standard deviation by chance: of arrivals, and of the operations that are drawn. */
+  /** The standard deviation caused by random arrivals and the random choice of operations. */
   readonly deviation: number;
-  /** The time, or the rate, has to be so many times what it is for there to be enough, chance allowed for. */
+  /**
+   * Returns the factor by which the duration or the rate must grow to reach `needed` operations, allowing for random
+   * variation.
+   */
   readonly factorFor: (needed: number) => number;
 }
 
-/** Standard deviations that chance hardly ever makes up (one in a million), and those to be safe with. */
+/** Margins in standard deviations: one that is almost never exceeded (one in a million), and a normal safety margin. */
 const surely = 5;
 const safely = 3;
 
-/** More operations than this do not come, whatever chance does. */
+/** Returns an upper bound that the number of operations practically never exceeds. */
 export const mostOf = ({ count, deviation }: ExpectedOperations): number => count + surely * deviation + 1;
-/** Chance seldom leaves fewer. */
+/** Returns a lower bound that the number of operations rarely falls below. */
 export const leastOf = ({ count, deviation }: ExpectedOperations): number => count - safely * deviation;
 
 /**
- * The operations of these names in some time; undefined where nobody can tell, as with users that send the next as soon
- * as the last is answered.
+ * Estimates how many operations with the given names are sent in the given time windows. Returns undefined if this is
+ * unpredictable, as in a closed load without think time.
  */
 export function expectedOperations(
   { workload, network }: Experiment,
@@ -50,13 +53,13 @@ export function expectedOperations(
     count,
     deviation: Math.sqrt(turns * variance),
     factorFor: (needed) => {
-      if (!("rate" in arrival)) return (2 * needed) / count; // for answers take time, too
+      if (!("rate" in arrival)) return (2 * needed) / count; // Doubled because responses also take time.
       const spread = safely * Math.sqrt(variance / perTurn);
       return ((spread + Math.sqrt(spread ** 2 + 4 * needed)) / 2) ** 2 / count;
     },
   };
 }
 
-/** Most turns of users that pause between two operations; undefined without a pause. */
+/** Returns the maximum number of operations that a closed load can start, or undefined if it has no think time. */
 const turnsOf = ({ users, thinkTime }: { readonly users: number; readonly thinkTime: number }, ms: number) =>
   thinkTime === 0 ? undefined : users * (ms / thinkTime + 1);

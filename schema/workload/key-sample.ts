@@ -1,26 +1,28 @@
 import { averageSize, type ValueSizes } from "./value-sizes.ts";
 
 /**
- * A loss of this share of all acknowledged writes has to show with a probability of 99.9 %, or lost writes cannot be judged.
+ * The required sensitivity of the lost-write check: losing this fraction of the acknowledged writes must be detected
+ * with a probability of 99.9 %.
  */
 export const lossToShow = { share: 0.1, unseenProbability: 0.001 };
 
-/** Share of the writes that go to write-once keys, where a loss is detectable. */
+/** The fraction of writes that go to write-once keys, on which a loss is detectable. */
 export const sampledShare = 0.5;
 
-/** Most keys that are read back: enough to show a loss of 0.2 %, however long the run is. */
+/** The maximum number of keys to read back. This is enough to detect a loss of 0.2 % in a run of any length. */
 export const mostKeys = 5_000;
 /**
- * Values fill the members' volumes and memory, which are made for the experiment's own keys. So those of the sample take half as much
- * as these, within bounds.
+ * The bounds of the sample's total size. Member volumes and memory are sized for the experiment's keys, so within these
+ * bounds the sample uses half as much space as those keys.
  */
 const leastBytes = 4 * 2 ** 20;
 const mostBytes = 128 * 2 ** 20;
 
 /**
- * Keys that each worker writes besides those of `workload.parameters.keys`, at most, to find lost writes.
+ * Returns the maximum number of write-once keys per worker for detecting lost writes, in addition to
+ * `workload.parameters.keys`.
  *
- * @param parameters Those of the workload, where the system has them: keys of each worker, bytes of a value
+ * @param parameters The workload's keys per worker and value size, if the system has these parameters
  */
 export function sampledKeysOf(workers: number, { keys, valueSize }: Readonly<Record<string, unknown>> = {}): number {
   if (valueSize === undefined) return Math.ceil(mostKeys / workers);
@@ -31,11 +33,11 @@ export function sampledKeysOf(workers: number, { keys, valueSize }: Readonly<Rec
 }
 
 /**
- * Acknowledged writes needed to judge lost writes. {@link sampledShare} of the writes are sampled; of the others, those count whose key is not
- * written again.
+ * Returns the number of acknowledged writes needed to check for lost writes. {@link sampledShare} of the writes are
+ * sampled. Any other write counts only if its key is not overwritten.
  *
- * @param expected Writes that the load has
- * @param keys Keys that they are spread over, where the system has such a parameter
+ * @param expected The expected number of writes in the load
+ * @param keys The number of keys that the writes are spread over, if the system has such a parameter
  */
 export function writesNeeded(expected: number, keys: unknown): number {
   const once = typeof keys === "number" ? Math.exp((-expected * (1 - sampledShare)) / keys) : 0;

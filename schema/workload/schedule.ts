@@ -1,45 +1,47 @@
 /**
- * When the operations of a load are due, those of all workers together, or how many users there are. Whatever depends on a rate or a
- * number of users asks this, so what changes over time is a change of this file.
+ * The send schedule of a load, for all workers together. All code that depends on the rate or the number of users goes
+ * through this module, so time-varying load is implemented only here.
  */
 export interface Schedule {
-  /** When operation n is due, µs after the start. Random arrivals lie between whole numbers. */
+  /** Returns when operation `n` is due, in µs after the start. Random arrivals use a fractional `n`. */
   dueUs(n: number): number;
-  /** Number of operations due in a span of the run, on average. */
+  /** Returns the expected number of operations due in a time range of the run. */
   dueBetween(fromMs: number, toMs: number): number;
-  /** The most that are due within so long a time, on average. */
+  /** Returns the expected number of operations due in a window of this length at the peak rate. */
   mostWithin(ms: number): number;
 }
 
-/** A level that changes evenly from one value to another: operations per second, or users. */
+/** A period in which the load level (operations per second, or users) changes linearly from one value to another. */
 export interface Segment {
   readonly from: number;
   readonly to: number;
   readonly ms: number;
-  /** Objectives may judge the parts of a run that have this name. */
+  /** The stage name by which objectives can refer to this period. */
   readonly name?: string | undefined;
 }
 
-/** A part of a run, ms after its start. */
+/** A time window of a run, in milliseconds after its start. */
 export interface Stretch {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** Levels one after the other, from the start of the run; the last value goes on. One number is the level of the whole run. */
+/**
+ * The load level over a run: a constant, or consecutive segments from the start. The last value continues to the end.
+ */
 export type Levels = number | readonly Segment[];
 
-/** Name of the levels that {@link Peaks} come to. */
+/** The stage name of the segments that {@link Peaks} generate. */
 export const peaksName = "peaks";
 
-/** Short stretches at another rate: the first begins after `every`. */
+/** Short, periodic bursts at a different rate. The first burst starts after `every`. */
 export interface Peaks {
   readonly every: number;
   readonly rate: number;
   readonly for: number;
 }
 
-/** The arrival of load, as an experiment says it: a rate or a number of users. Durations in ms. */
+/** The `arrival` section of an experiment: a rate or a number of users. Durations are in milliseconds. */
 export interface ChangingArrival {
   readonly rate?: number;
   readonly users?: number;
@@ -47,13 +49,16 @@ export interface ChangingArrival {
   readonly peaks?: Peaks | undefined;
 }
 
-/** Lengths of phases, ms. */
+/** The phase durations, in milliseconds. */
 interface Phases {
   readonly warmup: number;
   readonly measure: number;
 }
 
-/** The levels of a run: its warm-up has the first one, and stages and peaks count from the measure phase. */
+/**
+ * Returns the load levels of a run. The warm-up uses the first level, and stages and peaks start with the measure
+ * phase.
+ */
 export function levelsOf(
   { rate, users = 0, stages = [], peaks }: ChangingArrival,
   { warmup, measure }: Phases,
@@ -70,7 +75,7 @@ export function levelsOf(
   return [flat(level, warmup), ...turns.flat(), flat(level, measure)];
 }
 
-/** The parts of a run whose level has a name, as far as the measure phase goes. */
+/** Returns the time windows of all segments with the given name, clipped at the end of the measure phase. */
 export function stretchesOf(name: string, levels: Levels, { warmup, measure }: Phases): Stretch[] {
   let fromMs = 0;
   return (typeof levels === "number" ? [] : levels).flatMap((level) => {
@@ -85,13 +90,13 @@ export const lengthOf = (stretches: readonly Stretch[]): number =>
 
 export function scheduleOf(levels: Levels): Schedule {
   const parts = partsOf(levels);
-  let current = 0; // operations are asked for in order
+  let current = 0; // Cached because operations are usually requested in order.
   const dueUs = (n: number): number => {
     while (n < (parts[current]?.count ?? 0)) current -= 1;
     while (n >= (parts[current + 1]?.count ?? Number.POSITIVE_INFINITY)) current += 1;
     const { from, slope, count, atMs } = parts[current] as Part;
     const more = n - count;
-    // A rate that stays is divided by alone: its slots are exact, however long the run.
+    // A constant rate is used directly, so that its send times stay exact in a run of any length.
     const average = slope === 0 ? from : (from + Math.sqrt(from ** 2 + 2 * slope * more)) / 2;
     return atMs * 1000 + (more === 0 ? 0 : (more * 1e6) / average);
   };
@@ -107,11 +112,14 @@ export function scheduleOf(levels: Levels): Schedule {
   };
 }
 
-/** The highest level that there ever is. */
+/** Returns the highest level at any time. */
 export const highest = (levels: Levels): number =>
   typeof levels === "number" ? levels : Math.max(...levels.flatMap(({ from, to }) => [from, to]));
 
-/** The first moment, from one on, at which a level is above a value; undefined where it never is again. ms after the start. */
+/**
+ * Returns the first time at or after `fromMs` when the level exceeds `value`, or undefined if it never does. Times are
+ * milliseconds after the start.
+ */
 export function nextAbove(levels: Levels, value: number, fromMs: number): number | undefined {
   if (typeof levels === "number") return levels > value ? fromMs : undefined;
   const parts = partsOf(levels);
@@ -126,13 +134,13 @@ export function nextAbove(levels: Levels, value: number, fromMs: number): number
   return undefined;
 }
 
-/** A segment with what came before it. */
+/** A segment with its start time and cumulative operation count. */
 interface Part {
   readonly from: number;
-  /** Change of the level in a second. */
+  /** The change in the level per second. */
   readonly slope: number;
   readonly atMs: number;
-  /** Operations that are due before it. */
+  /** The number of operations due before this segment. */
   readonly count: number;
 }
 

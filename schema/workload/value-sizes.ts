@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { sizeSchema } from "../units.ts";
 
-/** Sizes of the values of a load, in bytes: all the same, evenly spread between two, or several by weight. */
+/** The value sizes of a load, in bytes: a constant, a uniform range, or a weighted list. */
 const resolved = z.union([
   z.number(),
   z.strictObject({ from: z.number(), to: z.number() }),
@@ -9,10 +9,10 @@ const resolved = z.union([
 ]);
 export type ValueSizes = z.output<typeof resolved>;
 
-/** The same in the plan of a run. */
+/** The value sizes as stored in the run specification. */
 export const plannedValueSizes = resolved;
 
-/** The field `valueSize` of a system's load parameters. */
+/** Returns the schema of the `valueSize` field in a system's load parameters. */
 export const valueSizeSchema = (usual: string) => {
   const size = sizeSchema({ min: "8B", max: "1Mi" });
   const range = z
@@ -44,7 +44,7 @@ export const averageSize = (sizes: ValueSizes): number =>
       ? (sizes.from + sizes.to) / 2
       : sizes.reduce((sum, { size, weight }) => sum + size * weight, 0) / weightOf(sizes);
 
-/** The size that a share of all values does not exceed: the median for 0.5. */
+/** Returns the size at the given quantile, such as the median for 0.5. */
 export function sizeAt(sizes: ValueSizes, share: number): number {
   if (typeof sizes === "number") return sizes;
   if ("from" in sizes) return Math.min(sizes.to, Math.floor(sizes.from + share * (sizes.to - sizes.from + 1)));
