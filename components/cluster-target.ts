@@ -1,32 +1,44 @@
 import type * as k8s from "@pulumi/kubernetes";
 
-/** A place to deploy: what components must know of a cluster, so that none has to ask which one it is. */
+/**
+ * A cluster to deploy to. It describes the cluster's capabilities, so that components do not depend on the cluster
+ * type.
+ */
 export interface ClusterTarget {
   /** `local`, `minikube`, `kind`, `eks`, or `context` for any other kubeconfig context. */
   readonly name: string;
   readonly provider: k8s.Provider;
-  /** IngressClass for web apps; absent where no controller serves Ingress objects. */
+  /** The IngressClass for web apps. Omitted if the cluster has no ingress controller. */
   readonly ingressClass?: string;
-  /** StorageClass of volumes; absent means the cluster's default. */
+  /** The StorageClass for volumes. Defaults to the cluster's default class. */
   readonly storageClass?: string;
-  /** The program that changes links where Orrery's own agents are forbidden; absent where they are allowed. */
+  /**
+   * The tool that injects network faults if the cluster forbids Orrery's fault agents. Omitted if the agents are
+   * allowed.
+   */
   readonly networkFaults?: "chaos-mesh";
-  /** Addresses of Services, for NetworkPolicies. */
+  /** The IP range of Services, for NetworkPolicies. */
   readonly serviceCidr: string;
-  /** Addresses the API server's requests to pods and the pods' requests to it use, for NetworkPolicies. */
+  /** The IP range of the API server, as both source and destination of pod traffic, for NetworkPolicies. */
   readonly apiServerCidr: string;
-  /** Port of the API server behind its Service, for NetworkPolicies; 443 and 6443 are always allowed. */
+  /** The target port of the API server's Service, for NetworkPolicies. Ports 443 and 6443 are always allowed. */
   readonly apiServerPort?: number;
-  /** The image reference the cluster can run for a name of images/table.ts. */
+  /** Resolves an image name from images/table.ts to a reference that the cluster can run. */
   readonly images: (name: string) => string;
-  /** Pods may run images of public registries; where not, programs stand in for those that are in no package registry. */
+  /**
+   * True if the cluster can pull images from public registries. If false, stubs replace the programs that are only
+   * available as images.
+   */
   readonly pullsImages: boolean;
 }
 
-/** Facts of a target's clusters before there is one: everything but the connection and the images. */
+/**
+ * The properties of a cluster target that are known before the cluster exists: everything except the provider and the
+ * images.
+ */
 export type TargetTraits = Omit<ClusterTarget, "provider" | "images">;
 
-/** A target as the command line knows it before Pulumi runs; it is written into the stack's configuration. */
+/** The connection details that the CLI resolves before Pulumi runs and writes to the stack configuration. */
 export interface TargetConnection {
   readonly name: string;
   /** Path of the kubeconfig file. */

@@ -3,7 +3,10 @@ import { dirname, join } from "node:path";
 
 const names = ["orrery.config.ts", "orrery.config.js"];
 
-/** The nearest `orrery.config.ts` at or above a folder. `loadConfig` takes it, and loads slowly; most projects have none. */
+/**
+ * Finds the nearest `orrery.config.ts` in a folder or its ancestors. This is separate from `loadConfig`, which is slow
+ * to import and which most projects do not need.
+ */
 export function configAbove(folder: string): string | undefined {
   const file = names.map((name) => join(folder, name)).find(existsSync);
   return file ?? (folder === dirname(folder) ? undefined : configAbove(dirname(folder)));

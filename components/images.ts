@@ -4,7 +4,7 @@ import { hasCollector } from "../schema/observe/observe.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import { changesLinks, hitsByAgent } from "./workload/run-spec.ts";
 
-/** True for an experiment with web pages; an Ingress leads to them where the cluster has a class for it. */
+/** Returns true if the experiment serves web UIs, which get an Ingress if the cluster has an ingress class. */
 export function hasPages(experiment: Experiment): boolean {
   const section: Readonly<Record<string, unknown>> = experiment.network;
   const { pages } = systemOf(experiment.network);
@@ -14,9 +14,9 @@ export function hasPages(experiment: Experiment): boolean {
 }
 
 /**
- * Names of the images the pods of an experiment run, as images/table.ts has them; no two are the same.
+ * Returns the distinct names of the images that an experiment's pods run, as listed in images/table.ts.
  *
- * @param pulls True where the cluster runs images of public registries.
+ * @param pulls True if the cluster can pull images from public registries.
  */
 export function imagesOf(experiment: Experiment, pulls: boolean): string[] {
   const { observe } = experiment;

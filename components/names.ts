@@ -1,11 +1,14 @@
-/** Namespace of an experiment. */
+/** Returns the name of an experiment's namespace. */
 export const namespaceOf = (experiment: string): string => `orrery-${experiment}`;
 
-/** Name of the conductor's Service and Deployment; the command line reaches it by this name. */
+/** The name of the conductor's Service and Deployment. The CLI connects to the conductor by this name. */
 export const conductorName = "conductor";
 export const conductorPort = 8070;
 
-/** Name of the agents that bring faults to nodes and links. */
+/** The name of the fault agents, which inject faults into nodes and network links. */
 export const agentName = "fault-agent";
-/** Namespace of the agents, which need rights that no pod of a network has. */
+/**
+ * Returns the namespace of the fault agents. It is separate because they need privileges that member pods must not
+ * have.
+ */
 export const agentNamespaceOf = (namespace: string): string => `${namespace}-faults`;

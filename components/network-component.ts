@@ -6,41 +6,44 @@ import type { ClusterTarget } from "./cluster-target.ts";
 import type { StoredData } from "./kubernetes/stored-data.ts";
 import type { ComponentArgs, NetworkHandle } from "./network-handle.ts";
 
-/** Traits of a target that data depends on: StorageClass, and whether upstream's programs can run. */
+/**
+ * The properties of a cluster target that affect stored data: the StorageClass, and whether upstream images can be
+ * pulled.
+ */
 export type StorageTraits = Pick<ClusterTarget, "storageClass" | "pullsImages">;
 
-/** The place that texts of a program may name: its namespace, and references of images by name. */
+/** The deployment details needed to build a member's container: the namespace and the image resolver. */
 export interface ProgramPlace {
   readonly namespace: string;
   readonly images: ClusterTarget["images"];
 }
 
-/** The deployable half of a system, whose experiments are of type `Described`. */
+/** The Pulumi side of a system, which deploys its network. `Described` is the type of the system's experiments. */
 export interface NetworkComponent<Described> {
   readonly create: (
     name: string,
     args: ComponentArgs<Described>,
     opts: pulumi.ComponentResourceOptions & { readonly parent: pulumi.Resource },
   ) => NetworkHandle;
-  /** Objects outside the namespace that its pods need until they are gone; absent: none. */
+  /** Creates objects outside the namespace that must outlive the network's pods. By default, there are none. */
   readonly outside?: (
     name: string,
     experiment: Described,
     namespace: string,
     opts: pulumi.CustomResourceOptions & { readonly parent: pulumi.Resource },
   ) => readonly pulumi.Resource[];
-  /** True where its programs run as root; absent: never. */
+  /** Returns true if any of the network's containers runs as root. Defaults to false. */
   readonly runsAsRoot?: (experiment: Described) => boolean;
   /**
-   * The members' program with another `network` section, as fields of the first container of their pods. Absent: upgrades only
-   * change its image.
+   * Returns the fields of a member's first container that upgrade it to another `network` section. By default, upgrades
+   * change only the image.
    */
   readonly program?: (
     experiment: Described,
     network: Experiment["network"],
     place: ProgramPlace,
   ) => PlannedUpgrade["program"];
-  /** The data its members keep on volumes; absent: none. */
+  /** Describes the data that the members store on volumes. By default, there is none. */
   readonly data?: (experiment: Described, target: StorageTraits) => StoredData;
 }
 

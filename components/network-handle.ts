@@ -18,46 +18,52 @@ export interface ComponentArgs<Described> {
   readonly namespace: NamespaceHandle;
   /** The stack's root secret, 32 bytes in hex. */
   readonly rootSecret: pulumi.Output<string>;
-  /** Labels of the pods that may send operations: drivers and the conductor. */
+  /** The labels of the pods that may send requests to the members: the drivers and the conductor. */
   readonly callers: readonly Record<string, string>[];
-  /** Receiver of the members' telemetry. @default nothing collects it */
+  /** The collector that receives the members' telemetry. @default no telemetry is collected */
   readonly telemetry?: TelemetryHandle | undefined;
-  /** The network as it is deployed already. @default it is new */
+  /** The objects of the existing deployment. @default the network is new */
   readonly deployed?: Deployed | undefined;
 }
 
-/** All that workload, faults and observability need to know of a network. */
+/** The outputs of a network component that the workload, the faults and observability depend on. */
 export interface NetworkHandle {
   readonly system: string;
   readonly namespace: pulumi.Output<string>;
-  /** Members that answer operations, in ordinal order. */
+  /** The members that serve operations, in ordinal order. */
   readonly endpoints: pulumi.Output<readonly Endpoint[]>;
-  /** Present where its members can change while it serves: what the conductor has to know for that. */
+  /**
+   * The information that the conductor needs to scale the network. Present only if the membership can change at run
+   * time.
+   */
   readonly resizable?: Resizable;
-  /** Labels that select the network's own pods; they are made by `memberPodOf`. */
+  /** The labels that select the network's pods, which must be built with `memberPodOf`. */
   readonly podSelector: Readonly<Record<string, string>>;
-  /** Secret in the experiment's namespace with what drivers need to be let in or to sign; mounted into them. */
+  /**
+   * The name of the Secret with the drivers' credentials or signing keys. It is in the experiment's namespace and is
+   * mounted into the drivers.
+   */
   readonly credentials?: pulumi.Output<string>;
-  /** ConfigMap with the connector, where the driver image has none for the system. */
+  /** The name of the ConfigMap with the connector, if the driver image does not include one for the system. */
   readonly connector?: pulumi.Output<string>;
-  /** Port numbers drivers and the conductor connect to, for NetworkPolicies. */
+  /** The ports that the drivers and the conductor connect to, for NetworkPolicies. */
   readonly servicePorts: readonly number[];
-  /** Pod that drivers connect to besides the members, for NetworkPolicies. */
+  /** A database pod that the drivers connect to in addition to the members, for NetworkPolicies. */
   readonly database?: { readonly selector: Readonly<Record<string, string>>; readonly port: number };
-  /** Sources of metrics: label selector, port and path. */
+  /** The pods that Prometheus scrapes. */
   readonly scrapeTargets: readonly ScrapeTarget[];
-  /** Resources to wait for: done means the network serves. */
+  /** The resources to wait for. When they are ready, the network can serve requests. */
   readonly ready: readonly pulumi.Resource[];
 }
 
 /**
- * Pods whose metrics are read. They are found by name: the Service answers with the address of each pod if it is
- * headless, and with its own if it is not, which then has to stand for one pod.
+ * A set of pods for Prometheus to scrape, discovered through the DNS name of a Service. A headless Service resolves to
+ * every pod. Any other Service resolves to its cluster IP, so it must select exactly one pod.
  */
 export interface ScrapeTarget {
   /** Labels of the pods, for NetworkPolicies. */
   readonly selector: Readonly<Record<string, string>>;
-  /** Service in the experiment's namespace, and the name of its port. */
+  /** The name of a Service in the experiment's namespace. `portName` is the name of its metrics port. */
   readonly service: string;
   readonly portName: string;
   readonly port: number;

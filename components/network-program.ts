@@ -4,11 +4,11 @@ import { Program } from "./kubernetes/program.ts";
 import type { ComponentArgs } from "./network-handle.ts";
 
 /**
- * One program of a network.
+ * Returns the resource builder for one program of a network.
  *
- * @param name Names of its Pulumi resources begin with it
- * @param label Name of the program in the labels of its pods
- * @throws ConfigError without callers: a NetworkPolicy that names nobody lets everybody in
+ * @param name The prefix of the Pulumi resource names
+ * @param label The name of the program in its pods' labels
+ * @throws ConfigError if `callers` is empty, because a NetworkPolicy rule without peers allows all sources
  */
 export function networkProgram(
   name: string,

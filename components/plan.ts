@@ -5,10 +5,10 @@ import { type Deployed, nothingDeployed } from "./kubernetes/deployed.ts";
 import { changesOf, keepAssumed, knownRecord, knownSetup } from "./kubernetes/stored-data.ts";
 import { storedData } from "./systems.ts";
 
-/** A deployment as plain data: the same for the same experiment, target and earlier deployment. */
+/** A deployment plan as plain data. The same experiment, target and earlier deployment always give the same plan. */
 export type Plan = ReturnType<typeof planDeployment>;
 
-/** Plans a deployment, by default the first one. */
+/** Plans a deployment. By default, it assumes that nothing is deployed yet. */
 export function planDeployment(
   { experiment: written, assumed = {} }: Pick<LoadedExperiment, "experiment" | "assumed">,
   traits: TargetTraits,
@@ -19,13 +19,13 @@ export function planDeployment(
   const experiment = keepAssumed(written, assumed, known);
   const wanted = storedData(experiment, traits);
   return {
-    experiment, // fields that its file leaves open are as they were deployed
+    experiment, // Fields that the file does not set keep their deployed values.
     traits,
     images: imagesOf(experiment, traits.pullsImages),
     hasPages: hasPages(experiment),
     deployed,
-    known, // settings that the data which is there was made with
-    wanted, // the data that it is to have
+    known, // The settings that the existing data was created with.
+    wanted, // The data that the new deployment needs.
     changes: changesOf(known, wanted),
   };
 }

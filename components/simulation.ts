@@ -34,26 +34,26 @@ import { WorkloadRun } from "./workload/workload-run.ts";
 export interface SimulationArgs {
   readonly experiment: Experiment;
   readonly target: ClusterTarget;
-  /** One random secret per stack, 32 bytes in hex; every key is derived from it. */
+  /** The stack's random root secret, 32 bytes in hex. Every key is derived from it. */
   readonly rootSecret: pulumi.Output<string>;
-  /** Id of the run to carry out; absent means network and platform only. */
+  /** The ID of the run to execute. If omitted, only the network and its supporting services are deployed. */
   readonly run?: string;
-  /** When its `ttl` is over, as an ISO time; absent: never. */
+  /** The time at which the `ttl` expires, in ISO 8601 format. If omitted, the deployment never expires. */
   readonly expires?: string;
-  /** Objects of the experiment that are there already. */
+  /** The experiment's objects that are already deployed. */
   readonly deployed?: Deployed;
-  /** Text of the connector, for a system that does not come with Orrery. */
+  /** The bundled source code of the connector, for a system that is not built in. */
   readonly connector?: string;
-  /** The code of the project's own checkers, by file name. */
+  /** The source code of the project's user-defined checkers, by file name. */
   readonly checkers?: Readonly<Record<string, string>>;
 }
 
 /**
- * An experiment on a cluster: its namespace, network and conductor, and one run of its workload when a run is named.
+ * An experiment deployed on a cluster: its namespace, network and conductor, and one workload run if `run` is set.
  *
- * It creates: a Namespace under the restricted Pod Security Standard (baseline where a program runs as root) in which nothing may talk unless a policy says
- * so, a ConfigMap that records what data is kept there, the network of the experiment's system, a {@link Conductor}, what
- * watches ({@link Observability}) and, per run, a {@link WorkloadRun}.
+ * It creates a Namespace that denies all traffic by default and enforces the restricted Pod Security Standard (baseline
+ * if a program runs as root), a ConfigMap that describes the stored data, the network of the experiment's system, a
+ * {@link Conductor}, the {@link Observability} stack and, for each run, a {@link WorkloadRun}.
  *
  * ```ts
  * new Simulation("simulation", {experiment, target, rootSecret, run: "20261121-101500"});
@@ -61,12 +61,12 @@ export interface SimulationArgs {
  */
 export class Simulation extends pulumi.ComponentResource {
   readonly namespace: pulumi.Output<string>;
-  /** Address of the conductor, through the API server's service proxy. */
+  /** The conductor's Service and port, for access through the API server's service proxy. */
   readonly conductor: { readonly service: string; readonly port: number };
   readonly endpoints: pulumi.Output<readonly string[]>;
-  /** The members behind them, with all that is publicly known of each. */
+  /** The members of the network, with their URLs and public attributes. */
   readonly members: pulumi.Output<readonly Endpoint[]>;
-  /** Number of drivers that were ready when they were last deployed. */
+  /** The number of ready pods in the network's StatefulSets at the time of the last deployment. */
   readonly readyReplicas: pulumi.Output<number>;
 
   constructor(name: string, args: SimulationArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -86,7 +86,9 @@ export class Simulation extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: [...outside] },
     );
-    const inside = { parent: this }; // not `deletedWith` the namespace, whose deletion may fail when all is forgotten
+    // Avoid `deletedWith`: if deleting the namespace failed, Pulumi would already have dropped these resources from its
+    // state.
+    const inside = { parent: this };
     denyAll(`${name}-deny-all`, { namespace: namespace.created, labels }, inside);
     const stored = storedData(experiment, target);
     const data = recordOf(stored, knownRecord(deployed, stored));
@@ -98,7 +100,7 @@ export class Simulation extends pulumi.ComponentResource {
     const watching = new Observability(
       "observability",
       { experiment: experiment.name, observe, isAwaited, namespace, target },
-      { parent: this }, // not all of it is in the namespace
+      { parent: this }, // Some of its objects are cluster-scoped.
     );
     const { telemetry } = watching;
     const callers = [driverSelector(experiment.name), conductorSelector(experiment.name)];

@@ -8,12 +8,12 @@ import { systemNames } from "../schema/systems/index.ts";
 import type { NetworkComponent } from "./network-component.ts";
 import { registerChecker } from "./workload/project-checkers.ts";
 
-/** A system that does not come with Orrery: its definition, and the places of its two other modules. */
+/** A user-defined system: its definition, and the locations of its component and connector modules. */
 export interface SystemPackage {
   readonly definition: Parameters<typeof addSystem>[0];
   /** Module that exports a {@link NetworkComponent} as `network`. */
   readonly component: URL;
-  /** Module with `connect` and `role`; drivers get it with all that it imports. */
+  /** The module that exports `connect` and `role`. It is bundled with its imports and sent to the drivers. */
   readonly connector: URL;
 }
 
@@ -26,7 +26,7 @@ export interface OrreryConfig {
 
 const packages = new Map<string, SystemPackage>();
 
-/** Folders of the driver image beside those of systems, where a connector would take the place of the driver. */
+/** Reserved system names. A connector with one of these names would overwrite a folder of the driver image. */
 const taken = ["conductor", "core"];
 
 const url = z.instanceof(URL, { error: 'write new URL("./<file>", import.meta.url)' });
@@ -51,7 +51,7 @@ const configSchema = z.strictObject({
 /**
  * Registers the systems and checkers that an `orrery.config.ts` lists.
  *
- * @throws InputError when the file cannot be loaded, or lists what is no system
+ * @throws InputError if the file cannot be loaded or lists an invalid system
  */
 export async function loadConfig(file: string): Promise<void> {
   const refuse = (path: string, rule: string) => new InputError([{ at: file, path, rule }]);
@@ -73,13 +73,13 @@ export async function loadConfig(file: string): Promise<void> {
   for (const module of config.data.default.checkers) await registerChecker(module);
 }
 
-/** The package of a system that does not come with Orrery. */
+/** Returns the package of a user-defined system, or undefined for a built-in system. */
 export const packageOf = (system: string): SystemPackage | undefined => packages.get(system);
 
 /**
- * Loads the component of a package, which brings Pulumi along, when it is needed.
+ * Loads a package's network component on demand, because the component imports Pulumi.
  *
- * @throws InputError when it cannot be loaded, or is none
+ * @throws InputError if the module cannot be loaded or does not export a network component
  */
 export function packagedComponent({ component }: SystemPackage): NetworkComponent<Experiment> {
   const file = fileURLToPath(component);

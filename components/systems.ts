@@ -28,7 +28,7 @@ import { bundleConnector, packagedConnector } from "./workload/packaged-connecto
 import { bundleCheckers } from "./workload/project-checkers.ts";
 import type { RunPlace } from "./workload/run-spec.ts";
 
-/** The component of each system. Adding a system is an entry here and a line in schema/systems/index.ts. */
+/** The component of each built-in system. To add a system, add an entry here and a line in schema/systems/index.ts. */
 const systems: { readonly [Name in SystemName]: ComponentOf<Name> } = {
   ceramic: {
     create: (name, args, opts) => new CeramicNetwork(name, args, opts).handle,
@@ -67,7 +67,7 @@ function componentOf({ network }: Experiment): NetworkComponent<Experiment> {
 }
 
 /**
- * Bundles the project's code that runs in the drivers: its checkers, and the connector of a system that does not come with Orrery.
+ * Bundles the project's code that runs in the drivers: its checkers, and the connector of a user-defined system.
  *
  * @throws InputError if the code cannot be sent to the drivers
  */
@@ -79,9 +79,9 @@ export async function projectCodeOf(
 }
 
 /**
- * Builds the network of whatever system the experiment describes.
+ * Creates the network of the experiment's system.
  *
- * @param connector The text of its connector, where the driver image has none
+ * @param connector The source code of the connector, if the driver image does not include one
  */
 export function createNetwork(
   name: string,
@@ -94,22 +94,28 @@ export function createNetwork(
     : { ...network, connector: packagedConnector(connector, args, { parent: opts.parent }) };
 }
 
-/** Creates what a network needs outside its namespace, which must be created after that, and deleted before. */
+/**
+ * Creates the objects that a network needs outside its namespace. The namespace must be created after them and deleted
+ * before them.
+ */
 export const createOutside = (
   ...[name, experiment, namespace, opts]: Parameters<NonNullable<NetworkComponent<Experiment>["outside"]>>
 ): readonly pulumi.Resource[] => componentOf(experiment).outside?.(name, experiment, namespace, opts) ?? [];
 
-/** Tells the program that members have with another `network` section; undefined where it is only another image. */
+/**
+ * Returns a function that builds the members' container patch for another `network` section, or undefined if upgrades
+ * change only the image.
+ */
 export function programsOf(experiment: Experiment, place: ProgramPlace): RunPlace["programOf"] {
   const { program } = componentOf(experiment);
   return program && ((network) => program(experiment, network, place));
 }
 
-/** The Pod Security Standard that all pods of an experiment meet. */
+/** Returns the strictest Pod Security Standard that all pods of an experiment meet. */
 export const securityOf = (experiment: Experiment): SecurityLevel =>
   componentOf(experiment).runsAsRoot?.(experiment) ? "baseline" : "restricted";
 
-/** All data that an experiment keeps on volumes: its network's, and that of what watches it. */
+/** Describes all data that an experiment stores on volumes, for both the network and the observability stack. */
 export function storedData(experiment: Experiment, target: StorageTraits): StoredData {
   const { name, network, observe } = experiment;
   const { madeWith, volumes, foundIn, setup } = componentOf(experiment).data?.(experiment, target) ?? {
@@ -130,7 +136,7 @@ export function storedData(experiment: Experiment, target: StorageTraits): Store
   };
 }
 
-/** Tells the name and the system of an experiment from the labels of its members. */
+/** Infers the name and the system of a deployed experiment from the labels of its StatefulSets. */
 function ownersIn({ sets }: Deployed): Record<string, string> {
   const labels = sets.map((set) => set.labels).find((one) => (one[nameLabel] ?? "") in systems);
   return labels === undefined ? {} : { name: labels[instanceLabel] ?? "", "network.system": labels[nameLabel] ?? "" };

@@ -2,11 +2,14 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { pods, tcp } from "./kubernetes/network-policy.ts";
 
-/** Address and amount of the OTLP data that drivers and members send; nobody needs more of observability. */
+/**
+ * The settings that drivers and members need to send OTLP data. This is their only dependency on the observability
+ * stack.
+ */
 export interface TelemetryHandle {
   /** Base URL of OTLP over HTTP, e.g. `http://otel-collector.orrery-kv.svc.cluster.local:4318`. */
   readonly endpoint: pulumi.Output<string>;
-  /** Share of the operations that are traced; 0 when only metrics are collected. */
+  /** The fraction of operations that are traced, or 0 if only metrics are collected. */
   readonly sampleRatio: number;
   /** Port of `endpoint`, for NetworkPolicies. */
   readonly port: number;
@@ -14,7 +17,7 @@ export interface TelemetryHandle {
   readonly podSelector: Readonly<Record<string, string>>;
 }
 
-/** The standard OpenTelemetry variables of a container that sends to the collector. */
+/** Returns the standard OpenTelemetry environment variables for a container that sends data to the collector. */
 export function telemetryVariables(
   telemetry: TelemetryHandle | undefined,
   service: string,
@@ -30,7 +33,7 @@ export function telemetryVariables(
       ];
 }
 
-/** Egress rules of pods that send to the collector. */
+/** Returns the egress rules for pods that send data to the collector. */
 export function toCollector(telemetry: TelemetryHandle | undefined) {
   return telemetry === undefined ? [] : [{ to: [pods({ ...telemetry.podSelector })], ports: tcp(telemetry.port) }];
 }

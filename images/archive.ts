@@ -1,22 +1,24 @@
 import type { Architecture } from "../toolchain/architecture.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 
-/** An image in a file, ready to be put into a cluster. */
+/** An image saved to a file, ready to be loaded into a cluster. */
 export interface ImageArchive {
-  /** Full reference it has inside the cluster, e.g. `orrery.dev/kv:0123456789ab`. */
+  /** The image's full reference inside the cluster, e.g. `orrery.dev/kv:0123456789ab`. */
   readonly reference: string;
-  /** Path of an OCI or docker archive with this one image. */
+  /** The path of an OCI or Docker archive that contains only this image. */
   readonly archive: string;
-  /** Reference that the image has in the archive, where that is another one: archives hold no digests. */
+  /**
+   * The image's reference inside the archive, if it differs from `reference`. Archives cannot store digest references.
+   */
   readonly archived?: string;
 }
 
-/** Folders and hooks for making the parts of an image. */
+/** The folders, settings and callbacks for building the parts of an image. */
 export interface ImageWork {
   readonly home: OrreryHome;
-  /** The architecture to build for, if it was requested. Only Docker builds for another one than this machine's. */
+  /** The target architecture, if one was requested. Only Docker can build for an architecture other than the host's. */
   readonly architecture?: Architecture | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Is told of each package that a compiler begins with. */
+  /** Called when a compiler starts compiling a package. */
   readonly onCompile?: (name: string) => void;
 }

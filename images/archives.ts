@@ -15,21 +15,21 @@ import { type ImageName, recipeOf } from "./table.ts";
 
 /** An image that has been built. */
 export interface BuiltImage extends ImageArchive {
-  /** Its name in the table. */
+  /** The image's name in images/table.ts. */
   readonly name: ImageName;
 }
 
 export type BuildOptions = WorkOptions & Pick<ImageWork, "architecture">;
 
-/** Writes an image into the file `archive`, with the tools of this machine or Docker. */
+/** Builds an image into the file `archive`, using either the host's tools or Docker. */
 export type ImageBuilder = (image: BuiltImage, archive: string, work: ImageWork) => Promise<void>;
 
 /**
- * Builds the images of the given names that are not there yet. An image's tag is made of everything that goes into it,
- * so the same tag is the same content and nothing is built twice.
+ * Builds the named images that are not cached yet. An image's tag is a hash of all its inputs, so the same content is
+ * never built twice.
  *
- * @returns in the order of `names`, each with its reference and the archive that holds it
- * @throws EnvironmentError for a missing compiler
+ * @returns the reference and archive of each image, in the order of `names`
+ * @throws EnvironmentError if a compiler is missing
  */
 export async function ensureImages(
   home: OrreryHome,
@@ -50,21 +50,21 @@ export async function ensureImages(
   return built;
 }
 
-/** Finds an archive, and notes that somebody uses it. */
+/** Returns true if the archive exists, and updates its modification time to mark it as recently used. */
 async function isThere(archive: string): Promise<boolean> {
   const now = new Date();
-  await utimes(archive, now, now).catch(() => undefined); // it may be somebody else's
+  await utimes(archive, now, now).catch(() => undefined); // The file may belong to another user.
   return await exists(archive);
 }
 
-/** Builds one image and writes its archive in one step. */
+/** Builds one image and writes its archive atomically. */
 async function build(
   home: OrreryHome,
   builder: ImageBuilder,
   image: BuiltImage,
   { progress, signal, architecture }: BuildOptions & { readonly progress: Progress },
 ): Promise<void> {
-  if (await exists(image.archive)) return; // another process built it while this one waited
+  if (await exists(image.archive)) return; // Another process built the image while this one waited for the lock.
   await requireDiskSpace(home.images);
   await removeContexts(home.images);
   const task = `build image ${image.name}`;
@@ -80,18 +80,21 @@ async function build(
   await runTask(progress, task, write, { detail: () => image.reference });
 }
 
-/** Build contexts of processes that were killed: under the lock nobody else has one. */
+/** Removes build contexts left by killed processes. The caller holds the lock, so no other build is using one. */
 async function removeContexts(folder: string): Promise<void> {
   for (const name of await readdir(folder)) {
     if (name.startsWith("context-")) await rm(join(folder, name), { recursive: true, force: true });
   }
 }
 
-/** Other checkouts may use the same cache, and want their own version of an image: so many stay, and those of the last hour. */
+/**
+ * The number of versions of each image to keep, in addition to those used in the last hour. Other checkouts may share
+ * the cache and need different versions.
+ */
 const versionsKept = 2;
 const keptMs = 3_600_000;
 
-/** Removes what is of no use any more: whoever runs an image of earlier contents has it in its cluster. */
+/** Removes old versions of an image from the cache. Clusters that still run an old version have their own copy. */
 async function removeOlder(home: OrreryHome, image: BuiltImage): Promise<void> {
   const names = (await readdir(home.images)).filter((file) => isArchiveOf(image.name, file));
   const paths = names.map((name) => join(home.images, name));
@@ -100,7 +103,7 @@ async function removeOlder(home: OrreryHome, image: BuiltImage): Promise<void> {
   for (const { path, usedMs } of older) if (usedMs < Date.now() - keptMs) await rm(path, { force: true });
 }
 
-/** Those of the names whose image has not been built of the sources as they are now. */
+/** Returns the names of the images that have not been built from the current sources. */
 export async function imagesToBuild(home: OrreryHome, names: readonly ImageName[]): Promise<ImageName[]> {
   const missing: ImageName[] = [];
   for (const name of names) {
@@ -109,26 +112,32 @@ export async function imagesToBuild(home: OrreryHome, names: readonly ImageName[
   return missing;
 }
 
-/** The names of those images of which some version has been built here. */
+/** Returns the names of the images for which any version has been built on this machine. */
 export async function builtBefore(home: OrreryHome, names: readonly string[]): Promise<string[]> {
   const archives = await ifMissing(readdir(home.images), []);
   return names.filter((name) => archives.some((file) => isArchiveOf(name, file)));
 }
 
-/** True for the archive of any version of an image; names of images may begin with those of others. */
+/**
+ * Returns true if the file is an archive of any version of the image. A prefix match would not work, because one image
+ * name can be a prefix of another.
+ */
 function isArchiveOf(name: string, file: string): boolean {
   const found = /^(.+)-[0-9a-f]{12}\.tar$/.exec(file)?.[1];
   return found === name || found === formerName(name);
 }
 
-/** The references that images have once they are built. */
+/** Returns the reference that each image will have once it is built. */
 export async function imageReferences(home: OrreryHome, names: readonly ImageName[]): Promise<Map<string, string>> {
   const references = new Map<string, string>();
   for (const name of names) references.set(name, (await describeImage(home, name)).reference);
   return references;
 }
 
-/** Reference and archive of an image as its inputs are now. One that was built under its former name keeps that, as pods run it. */
+/**
+ * Returns the reference and archive path for an image's current inputs. An image that was built under its former name
+ * keeps that name, because deployed pods refer to it.
+ */
 export async function describeImage(
   home: OrreryHome,
   name: ImageName,
@@ -144,14 +153,18 @@ export async function describeImage(
   return (await exists(former.archive)) ? former : named(name);
 }
 
-/** Tags of Orrery's own images. Its sources are read once: a command asks for these tags in each of its steps. */
+/**
+ * A cache of the tags of Orrery's built-in images. A command needs the tags in every step, but hashes the sources only
+ * once.
+ */
 const ownTags = new Map<string, Promise<string>>();
 
-/** The tag of an image as its inputs are: a hash of everything that goes into it, the same whoever builds it. */
+/** Returns an image's tag, which is a hash of all its inputs and does not depend on the builder. */
 export async function contentTag(name: ImageName, architecture = hostArchitecture()): Promise<string> {
   const { context, parts } = recipeOf(name);
   if (context !== undefined) return shorten(hashFor(architecture).update(await hashContext(context)));
-  if (parts.some(({ kind }) => kind === "local")) return await ownTag(name, architecture); // users' files change at any time
+  // User files can change at any time, so this tag is not cached.
+  if (parts.some(({ kind }) => kind === "local")) return await ownTag(name, architecture);
   const key = `${name} ${architecture}`;
   const tag = ownTags.get(key) ?? ownTag(name, architecture);
   ownTags.set(key, tag);

@@ -12,12 +12,12 @@ import { hashFiles } from "./folder.ts";
 /** The script that builds a Go program, relative to the project. */
 export const goInstallScript = "images/go-install.sh";
 
-/** Scripts name these programs by their path in the `#!` line, so the PATH does not suffice. */
+/** Scripts refer to these programs by absolute path in the `#!` line, so having them on the PATH is not enough. */
 const interpreters = ["bin/sh", "usr/bin/env"];
 
-/** The recipe of an image that an experiment describes with `go`, `packages`, `conda` and `files`. */
+/** Returns the recipe of an image that an experiment describes with `go`, `packages`, `conda` and `files`. */
 export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) {
-  // Programs from conda-forge use the C library of the system.
+  // Programs from conda-forge link against the system's C library.
   const packages = conda === undefined ? others.packages : [...new Set(["libc6", ...(others.packages ?? [])])];
   const root = "root-of-image";
   const local = Object.entries(files).map(([path, from], index) => ({ path, from, to: `local/${index}` }));
@@ -30,7 +30,7 @@ export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) 
       BUILDER: `\${${go === undefined ? "NODE" : "GO"}}`,
       INTERPRETERS: interpreters.join(" "),
       COMPILE: go === undefined ? "" : compile,
-      // The members' user owns the files, so that it can use those that only their owner may read.
+      // The members' user owns the files, so that it can read files with owner-only permissions.
       FILES: [
         ...(conda === undefined ? [] : [`COPY conda ${condaPrefix}`]),
         ...local.map(({ path, to }) => `COPY --chown=65532:65532 ${to} ${path}`),
@@ -46,7 +46,7 @@ export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) 
   };
 }
 
-/** Adds busybox and its commands to the root of an image, and the interpreters that no package provides. */
+/** Adds busybox and its commands to an image's root folder, and links any missing script interpreters to it. */
 export async function placeBusybox(root: string, { home, signal }: ImageWork): Promise<void> {
   const busybox = join(await unpackPackages(home, ["busybox-static"], { signal }), "bin/busybox");
   await cp(busybox, join(root, "busybox/busybox"));
@@ -60,9 +60,9 @@ export async function placeBusybox(root: string, { home, signal }: ImageWork): P
 }
 
 /**
- * SHA-256 over the modes and contents of a user's file or folder.
+ * Returns a SHA-256 hash of the modes and contents of a user's file or folder.
  *
- * @throws InputError when it cannot be read
+ * @throws InputError if the path cannot be read
  */
 export async function hashLocal(source: string): Promise<string> {
   try {

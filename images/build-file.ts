@@ -6,8 +6,9 @@ import { runsOn } from "./image-architectures.ts";
 import { compilerImages, type ImageName, recipeOf } from "./table.ts";
 
 /**
- * The build file of an image for Docker, complete in itself: the stages of the image it starts from, then its own. Programs
- * are compiled in earlier stages. Where upstream has an image of the same program, that one is taken.
+ * Returns a self-contained Containerfile for Docker: the stages of the base image, followed by the image's own stages.
+ * Programs are compiled in the earlier stages. If an upstream image exists for the architecture, the file only refers
+ * to that image.
  */
 export async function buildFileOf(name: ImageName, architecture = hostArchitecture()): Promise<string> {
   const { base, upstream } = recipeOf(name);
@@ -20,8 +21,8 @@ export async function buildFileOf(name: ImageName, architecture = hostArchitectu
 }
 
 /**
- * The last stage of an image's build file, for machines whose own compilers make what the stages before it do: that lies in
- * the context, under the path it would have there. The build argument BASE names the image that it starts from.
+ * Returns only the last stage of an image's Containerfile, for builds that use the host's compilers. The outputs of the
+ * earlier stages must be in the build context, under the same paths. The build argument BASE names the base image.
  */
 export async function lastStageOf(name: ImageName): Promise<string> {
   const text = await readBuildFile(name);
@@ -29,7 +30,9 @@ export async function lastStageOf(name: ImageName): Promise<string> {
   return `ARG BASE\n${last.replaceAll(/^COPY --from=\w+ \//gm, "COPY ")}`;
 }
 
-/** A build file with what the recipe says in the places for it; compilers and BASE are arguments of the build. */
+/**
+ * Reads a Containerfile template and fills in the recipe's values. The compiler images and BASE remain build arguments.
+ */
 async function readBuildFile(name: ImageName): Promise<string> {
   const { buildFile, parts, entrypoint, values: further, user = "65532:65532" } = recipeOf(name);
   const text = await readFile(resolve(sourceRoot, "images", buildFile), "utf8");
@@ -45,7 +48,7 @@ async function readBuildFile(name: ImageName): Promise<string> {
   return text.replaceAll(/\$\{(\w+)\}/g, (place, value: string) => values[value] ?? place);
 }
 
-/** The images of registries that a build file starts from. */
+/** Returns the registry images that a Containerfile is based on. */
 export function imagesIn(buildFile: string): string[] {
   return [...buildFile.matchAll(/^(?:ARG \w+=|FROM )(\S+@sha256:\S+|\S+\.\w+\/\S+)/gm)].map(([, image = ""]) => image);
 }

@@ -32,11 +32,11 @@ interface BuildContext extends PartContext {
 const toolNames = Object.keys(tools) as ToolName[];
 
 /**
- * Builds the images of the given names that are not there yet with the compilers of this machine and buildah.
+ * Builds the named images that are not cached yet, using the host's compilers and buildah.
  *
- * @param tools The toolchain, with buildah and what {@link toolsIn} names.
- * @returns in the order of `names`, each with its reference and the archive that holds it
- * @throws EnvironmentError for a missing compiler
+ * @param tools The toolchain, which must include buildah and the tools from {@link toolsIn}.
+ * @returns the reference and archive of each image, in the order of `names`
+ * @throws EnvironmentError if a compiler is missing
  */
 export async function buildImages(
   home: OrreryHome,
@@ -63,9 +63,9 @@ export async function buildImages(
 }
 
 /**
- * Asks for the compilers of those images of which no version has been built yet.
+ * Checks that the compilers are installed for the images that have never been built.
  *
- * @throws EnvironmentError for a missing compiler
+ * @throws EnvironmentError if a compiler is missing
  */
 export async function requireCompilers(home: OrreryHome, names: readonly ImageName[]): Promise<void> {
   const built = await builtBefore(home, names);
@@ -79,8 +79,8 @@ export async function requireCompilers(home: OrreryHome, names: readonly ImageNa
 }
 
 /**
- * Compiles the Rust programs of images that are not there yet, so that it can go on beside other work: building the images
- * then takes what is compiled.
+ * Precompiles the Rust programs of the images that are not cached yet, so that compilation can overlap with other work.
+ * The image build then reuses the output.
  */
 export async function compileAhead(
   home: OrreryHome,
@@ -97,17 +97,17 @@ export async function compileAhead(
   }
 }
 
-/** True for images with a Rust program of ours. */
+/** Returns true if the image contains one of Orrery's Rust programs. */
 export const isRust = (name: ImageName): boolean => recipeOf(name).parts.some(({ kind }) => kind === "cargo");
 
-/** The tools whose programs the images of these names hold; {@link buildImages} wants them besides buildah. */
+/** Returns the tools whose programs are in the named images. {@link buildImages} needs them in addition to buildah. */
 export function toolsIn(names: readonly ImageName[]): ToolName[] {
   const parts = names.flatMap((name) => recipeOf(name).parts);
   const held = parts.flatMap((part) => (part.kind === "tool" ? [part.program] : []));
   return toolNames.filter((tool) => tools[tool].programs.some((program) => held.includes(program)));
 }
 
-/** Builds an image, with its base where the storage has lost it. */
+/** Builds an image into buildah's storage, after building its base image if that is missing. */
 async function intoStorage(image: BuiltImage, context: BuildContext): Promise<void> {
   const spec = recipeOf(image.name);
   if (spec.context !== undefined) {
@@ -127,7 +127,8 @@ async function intoStorage(image: BuiltImage, context: BuildContext): Promise<vo
     for (const part of spec.parts) await place(part, folder, context);
     const file = join(folder, "Containerfile");
     await writeFile(file, await lastStageOf(image.name));
-    // Files of one time make the same layer wherever and whenever it is built; format docker would name the builder.
+    // A fixed timestamp makes the layers reproducible. The OCI format is used because the Docker format records the
+    // builder.
     const fixed = ["--timestamp", "0", "--pull-never", "--quiet", "--format", "oci"];
     await buildah(context, ["build", ...fixed, ...args, "--file", file, "--tag", image.reference, folder]);
   } finally {
@@ -135,7 +136,7 @@ async function intoStorage(image: BuiltImage, context: BuildContext): Promise<vo
   }
 }
 
-/** buildah's storage need not keep images that lie in an archive, except those that others start from. */
+/** Removes all images except the base image from buildah's storage, because they are already saved as archives. */
 async function emptyStorage(context: BuildContext): Promise<void> {
   const base = await describeImage(context.home, "base");
   const listed = await buildah(context, ["images", "--all", "--format", "{{.ID}} {{.Name}}:{{.Tag}}"]);

@@ -4,16 +4,18 @@ import { join } from "node:path";
 import { run } from "../toolchain/exec.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 
-/** A trust policy that asks for no signatures, as those of Debian and Fedora. */
+/** The path of a trust policy that requires no signatures, like the default policies of Debian and Fedora. */
 export const unsignedPolicy = join(sourceRoot, "images/policy.json");
 
-/** Places where buildah looks for a trust policy; one that was unpacked and not installed may have none. */
+/**
+ * The paths that buildah searches for a trust policy. If buildah was unpacked instead of installed, neither may exist.
+ */
 const policies = ["/etc/containers/policy.json", join(homedir(), ".config/containers/policy.json")];
 
 /**
- * Runs a command of buildah.
+ * Runs a buildah command.
  *
- * @param storage Its options for the place of images
+ * @param storage The options that select buildah's image storage
  */
 export async function runBuildah(
   program: string,

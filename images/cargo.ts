@@ -10,16 +10,17 @@ import { sourceRoot } from "../toolchain/source-root.ts";
 import type { ImageWork } from "./archive.ts";
 
 /**
- * Builds a program of a crate for this machine's own system, which the base image is made of.
+ * Builds one program of a crate for the host system, whose libraries the base image also uses.
  *
- * @param crate Folder of the crate, from the project's root.
+ * @param crate The crate's folder, relative to the project root.
  * @returns the path of the program
  */
 export async function cargoBuild(crate: string, program: string, work: ImageWork): Promise<string> {
   await requireRust(crate);
   const manifest = join(sourceRoot, crate, "Cargo.toml");
   const { home, ...user } = await rustUser(process.env);
-  const cache = home === undefined ? work.home.cache : join(home, ".cache/orrery"); // that user may not reach root's
+  // The Rust user may not have access to root's cache.
+  const cache = home === undefined ? work.home.cache : join(home, ".cache/orrery");
   const target = process.env.CARGO_TARGET_DIR ?? join(cache, "cargo", basename(crate));
   const args = ["build", "--release", "--locked", "--manifest-path", manifest, "--bin", program];
   const onLine = (line: string) => {
@@ -37,15 +38,18 @@ export async function cargoBuild(crate: string, program: string, work: ImageWork
   return join(target, "release", program);
 }
 
-/** Files that cargo has made as root before, and that the user's own cargo could not change. */
+/**
+ * Transfers ownership of files that cargo created as root back to the user, whose cargo could not modify them
+ * otherwise.
+ */
 async function giveBack(folder: string, { uid, gid, signal }: ExecOptions): Promise<void> {
   const chown = ["-exec", "chown", "--no-dereference", `${uid}:${gid}`, "{}", "+"];
   await run("find", [folder, "-xdev", "-user", "root", ...chown], { signal });
 }
 
 /**
- * Clones of the project share what is compiled. Cargo takes a program of another clone for this one's when it is younger
- * than the sources here, so the crate itself is compiled anew after a change of clones.
+ * Cleans the crate if it was last built from another clone of the project. Clones share the target folder, and Cargo
+ * would reuse the other clone's binary if it is newer than the sources in this clone.
  */
 async function forgetOtherClones(manifest: string, target: string, options: ExecOptions): Promise<void> {
   const note = join(target, "built-from");
@@ -62,9 +66,9 @@ async function forgetOtherClones(manifest: string, target: string, options: Exec
 }
 
 /**
- * Asks for the compiler a crate needs, so that its lack is found before minutes of other work.
+ * Checks that a suitable Rust compiler is installed, so that the error appears before minutes of other work.
  *
- * @throws EnvironmentError when no cargo of at least the crate's `rust-version` runs
+ * @throws EnvironmentError if cargo is missing or older than the crate's `rust-version`
  */
 export async function requireRust(crate: string, environment: NodeJS.ProcessEnv = process.env): Promise<void> {
   const manifest = await readFile(join(sourceRoot, crate, "Cargo.toml"), "utf8");

@@ -5,15 +5,15 @@ import { hostArchitecture } from "../toolchain/architecture.ts";
 import { run } from "../toolchain/exec.ts";
 import type { ImageWork } from "./archive.ts";
 
-/** The folder of an image that has the packages. Its `bin` is on the PATH. */
+/** The installation prefix of conda packages in an image. Its `bin` folder is on the PATH. */
 export const condaPrefix = "/usr/local";
 
-/** Folders that no running program reads. */
+/** Folders that are not needed at run time. */
 const unused = ["include", "man", "share/doc", "share/man"];
 
 /**
- * The system of an image that Docker builds, which has the C library of Debian 12. By default the solver assumes this
- * machine's system: macOS has no glibc, and a recent Linux accepts builds that are too new for the image.
+ * Variables that make the conda solver target Debian 12, which Docker-built images are based on. By default, the solver
+ * targets the host: macOS has no glibc, and a recent Linux allows builds that are too new for the image.
  */
 export const dockerImageSystem = { CONDA_OVERRIDE_GLIBC: "2.36", CONDA_OVERRIDE_LINUX: "4.18" };
 

@@ -15,22 +15,25 @@ const listFile = "contexts.json";
 const contextListSchema = z.array(
   z.strictObject({
     name: z.string(),
-    /** Hash of everything in the context. */
+    /** A hash of the context's contents. */
     tag: z.string(),
-    /** The architecture that it was written for. */
+    /** The architecture that the context was written for. */
     arch: z.enum(["amd64", "arm64"]),
-    /** The build compiles the programs, for any architecture. Other contexts contain programs for `arch`. */
+    /**
+     * True if the build compiles the programs and thus supports any architecture. Otherwise, the context contains
+     * binaries for `arch`.
+     */
     compiles: z.boolean().optional(),
-    /** Image of the list, earlier in it, whose reference is the build argument BASE; absent where the build makes its own. */
+    /** The earlier image in the list to pass as the build argument BASE. Omitted if the build creates its own base. */
     base: z.string().optional(),
   }),
 );
-/** Build contexts in an order in which they can be built. */
+/** A list of build contexts, in dependency order. */
 export type ContextList = z.output<typeof contextListSchema>;
 
 /**
- * Writes what a Docker or BuildKit build of each image needs into a folder: `<image>/Containerfile` with its files beside it,
- * and the list of them in `contexts.json`. What lay there is replaced.
+ * Writes the Docker or BuildKit build context of each image to a folder: `<image>/Containerfile` with its files, and an
+ * index in `contexts.json`. Existing contexts are replaced.
  */
 export async function writeContexts(
   names: readonly ImageName[],
@@ -56,14 +59,14 @@ export async function writeContexts(
   return list;
 }
 
-/** Writes a build context into an empty folder: a Containerfile that is complete in itself, and what it copies. */
+/** Writes a build context into an empty folder: a self-contained Containerfile and the files that it copies. */
 export async function writeContext(name: ImageName, folder: string, work: ImageWork): Promise<void> {
   const { base, parts, context } = recipeOf(name);
   if (context !== undefined) return await copyContext(context, folder);
   const buildFile = await buildFileOf(name, work.architecture);
   await writeFile(join(folder, "Containerfile"), buildFile);
   const all = [...(base === undefined ? [] : images[base].parts), ...parts];
-  if (!buildFile.includes("COPY ")) return; // upstream's image as it is
+  if (!buildFile.includes("COPY ")) return; // The upstream image is used unchanged.
   for (const part of all) await placeSources(part, folder, work);
 }
 
@@ -75,9 +78,9 @@ async function copyContext(context: string, folder: string): Promise<void> {
 }
 
 /**
- * The list of contexts in a folder.
+ * Reads the list of build contexts in a folder.
  *
- * @throws EnvironmentError when {@link writeContexts} has not written it
+ * @throws EnvironmentError if {@link writeContexts} has not written the list
  */
 export async function readContexts(folder: string): Promise<ContextList> {
   try {

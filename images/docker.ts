@@ -14,10 +14,10 @@ import { type PushedImage, type Registry, refused, taggedIn } from "./registry.t
 import { type ImageName, recipeOf } from "./table.ts";
 
 /**
- * Builds the images of the given names that are not there yet with Docker, which compiles what goes into them.
+ * Builds the named images that are not cached yet with Docker, which also compiles their programs.
  *
- * @returns in the order of `names`, each with its reference and the archive that holds it
- * @throws EnvironmentError when a build fails
+ * @returns the reference and archive of each image, in the order of `names`
+ * @throws EnvironmentError if a build fails
  */
 export async function buildWithDocker(
   home: OrreryHome,
@@ -28,9 +28,9 @@ export async function buildWithDocker(
 }
 
 /**
- * Brings the images of registries that a build of these names starts from.
+ * Pulls the compiler and base images needed to build the named images.
  *
- * @returns why one of them cannot be had, undefined when all are there
+ * @returns the reason if an image cannot be pulled, or undefined if all are available
  */
 export async function pullCompilers(
   home: OrreryHome,
@@ -45,7 +45,7 @@ export async function pullCompilers(
   return undefined;
 }
 
-/** Copies images to a registry under their content tags, with Docker's own logins. */
+/** Pushes images to a registry under their content tags, using Docker's credentials. */
 export async function pushWithDocker(
   images: readonly BuiltImage[],
   registry: Registry,
@@ -79,12 +79,13 @@ async function build(image: BuiltImage, archive: string, work: ImageWork): Promi
   const { context, buildFile } = recipeOf(name);
   const folder = await mkdtemp(join(home.images, "context-"));
   const onLine = (line: string) => {
-    const compiled = (/\bCompiling (\S+) v\d/.exec(line) ?? /^#\d+ [\d.]+ (\w\S*\/\S+)$/.exec(line))?.[1]; // Rust, Go
+    // The patterns match Rust and Go compiler output.
+    const compiled = (/\bCompiling (\S+) v\d/.exec(line) ?? /^#\d+ [\d.]+ (\w\S*\/\S+)$/.exec(line))?.[1];
     if (compiled !== undefined) onCompile?.(compiled);
   };
   try {
     if (context === undefined) await writeContext(name, folder, { home, signal, architecture });
-    // Other builders than that of the engine keep what they build, unless they are told to load it.
+    // Builders other than the engine's default keep the result in their cache unless `--load` is given.
     const hasBuildx = (await docker(["buildx", "version"], { signal })).code === 0;
     const command = hasBuildx ? ["buildx", "build", "--load", "--progress", "plain"] : ["build"];
     if (architecture !== undefined) command.push("--platform", `linux/${architecture}`);
@@ -94,7 +95,7 @@ async function build(image: BuiltImage, archive: string, work: ImageWork): Promi
     if (built.code !== 0) throw context === undefined ? failure(name, output) : dockerfileFailure(file, output);
     const saved = await docker(["save", "--output", archive, reference], { signal });
     if (saved.code !== 0) throw failure(name, lastLine(saved));
-    await docker(["rmi", "--no-prune", reference], { signal }); // its layers stay in Docker's cache
+    await docker(["rmi", "--no-prune", reference], { signal }); // The layers stay in Docker's build cache.
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -20,7 +20,7 @@ interface Dockerfile {
 
 interface Builder {
   readonly buildah: string;
-  /** The options of buildah that select its image storage. */
+  /** The buildah options that select its image storage. */
   readonly storage: readonly string[];
   /** Returns the path of runc. It is called only if buildah needs runc. */
   readonly runc: () => Promise<string>;
@@ -44,8 +44,9 @@ export async function buildDockerfile({ file, folder, tag }: Dockerfile, builder
 }
 
 /**
- * Selects how RUN instructions are isolated. For a chroot, buildah executes itself again with an empty environment, so an
- * unpacked buildah loses the path of its shared libraries. That buildah uses runc, on the same network as a chroot.
+ * Selects how RUN instructions are isolated. With chroot isolation, buildah re-executes itself with an empty
+ * environment, so an unpacked buildah cannot find its shared libraries. In that case, runc is used with the host
+ * network, as in a chroot.
  */
 async function isolation({ buildah, runc }: Builder): Promise<string[]> {
   if (!(await setsLibraryPath(buildah))) return ["--isolation", "chroot"];
@@ -55,7 +56,7 @@ async function isolation({ buildah, runc }: Builder): Promise<string[]> {
 const shownLines = 12;
 const longestLine = 400;
 
-/** Describes a failed build of a user's Dockerfile by the end of the output of buildah or Docker. */
+/** Returns the error for a failed build of a user's Dockerfile, with the last lines of the buildah or Docker output. */
 export function dockerfileFailure(file: string, output: string): EnvironmentError {
   const lines = stripVTControlCharacters(output)
     .split("\n")
@@ -69,7 +70,10 @@ export function dockerfileFailure(file: string, output: string): EnvironmentErro
   return new EnvironmentError([`${file} could not be built:`, ...lines].join("\n"), fix);
 }
 
-/** Builds a Dockerfile with a RUN instruction in a temporary folder. Downloads nothing. */
+/**
+ * Checks that Dockerfiles can be built, by building one with a RUN instruction in a temporary folder. Downloads
+ * nothing.
+ */
 export async function dockerfileCheck(home: OrreryHome): Promise<Check> {
   const result = (isGood: boolean, found: string) =>
     advise("Dockerfile", isGood, found, "to build images from folders", checkFix);

@@ -6,9 +6,9 @@ import dockerignore from "@balena/dockerignore";
 import { InputError } from "../schema/errors.ts";
 
 /**
- * The build file of a user's folder.
+ * Returns the path of the Dockerfile or Containerfile in a user's folder.
  *
- * @throws InputError when there is none
+ * @throws InputError if the folder has neither
  */
 export function buildFileIn(folder: string): string {
   const file = ["Dockerfile", "Containerfile"].map((name) => join(folder, name)).find((path) => existsSync(path));
@@ -18,9 +18,9 @@ export function buildFileIn(folder: string): string {
 }
 
 /**
- * SHA-256 over everything that a build of a folder can see: what its .dockerignore names is left out, as Docker does.
+ * Returns a SHA-256 hash of a build context. Like Docker, it excludes the files that match .dockerignore.
  *
- * @param files Only these files count, and of their modes only what git keeps
+ * @param files If given, only these files are hashed, and only the executable bit of their modes, as in git
  */
 export async function hashContext(folder: string, files?: readonly string[]): Promise<string> {
   const ignored = dockerignore.default();
@@ -31,7 +31,7 @@ export async function hashContext(folder: string, files?: readonly string[]): Pr
   return await hashFiles(folder, ignored.filter(names), hash, files === undefined ? undefined : 0o100);
 }
 
-/** Completes a hash with the names, the modes under `modeMask` and the contents of files in a folder. */
+/** Adds the names, modes (masked by `modeMask`) and contents of files in a folder to a hash, and returns the digest. */
 export async function hashFiles(
   folder: string,
   names: readonly string[],

@@ -6,7 +6,10 @@ import type { OrreryHome } from "../toolchain/home.ts";
 import { parseReference } from "./reference.ts";
 import { upstreamImage } from "./table.ts";
 
-/** Images of the table whose upstream has only amd64 programs. The arm64 variant of ganache also contains them. */
+/**
+ * The images in the table whose upstream contains only amd64 binaries. For ganache, that is true even of the arm64
+ * variant.
+ */
 const amd64Upstream = ["ceramic-anchor-service", "ceramic-one", "ganache", "tessera"];
 
 /** Other public images that have only amd64 programs. */

@@ -7,17 +7,20 @@ import { z } from "zod";
 export interface InstalledPackage {
   readonly name: string;
   readonly version: string;
-  /** Its folder on this machine. */
+  /** The package's folder on this machine. */
   readonly folder: string;
-  /** Its place in an image, below the program's `node_modules`, e.g. `hono`. */
+  /** The package's path in an image, relative to the program's `node_modules`, e.g. `hono`. */
   readonly place: string;
 }
 
-/** A package that something needs. */
+/** A dependency that has not been resolved yet. */
 interface Need {
   readonly name: string;
   readonly optional: boolean;
-  /** Folder that needs it, and its place in the image; the program itself has none. */
+  /**
+   * The folder of the dependent package. `place` is that package's path in the image, and is omitted for the program
+   * itself.
+   */
   readonly from: string;
   readonly place?: string;
 }
@@ -30,11 +33,12 @@ const manifestSchema = z.object({
 });
 
 /**
- * The installed packages that TypeScript files below some folders import, with everything those depend on: exactly
- * what npm installed, so the image runs the versions that were tested.
+ * Returns the installed packages that the TypeScript files in the given folders import, with their transitive
+ * dependencies. These are exactly the versions that npm installed, so the image runs the versions that were tested.
  *
- * @param root The folder of the sources; their packages may lie above it, as those of any installed package do.
- * @throws Error naming a package that is imported but not installed
+ * @param root The source root. The packages may be in an ancestor folder, as they are if the project itself is
+ * installed from npm.
+ * @throws Error if an imported package is not installed
  */
 export async function packagesImportedBy(root: string, folders: readonly string[]): Promise<InstalledPackage[]> {
   const names = await Promise.all(folders.map((folder) => importedPackages(join(root, folder))));
@@ -44,12 +48,13 @@ export async function packagesImportedBy(root: string, folders: readonly string[
     optional: false,
     from: root,
   }));
-  // Level by level: what a package needs itself has its place before anything below it can hide that.
+  // Resolve breadth-first, so that a package's direct dependencies are placed before a deeper dependency can shadow
+  // them.
   while (needs.length > 0) needs = (await Promise.all(needs.map(locate))).flatMap((one) => add(one, found));
   return [...found.values()].sort((a, b) => (a.place < b.place ? -1 : 1));
 }
 
-/** Adds a package, unless it is there. @returns the packages that it needs */
+/** Adds a package to `found` unless it is already there, and returns its dependencies. */
 function add(located: Located | undefined, found: Map<string, InstalledPackage>): Need[] {
   if (located === undefined) return [];
   const { need, folder, manifest } = located;
@@ -64,7 +69,7 @@ function add(located: Located | undefined, found: Map<string, InstalledPackage>)
   });
 }
 
-/** Places where Node looks for a package that another one needs, the nearest first. */
+/** Returns the paths at which Node.js searches for a dependency, nearest first. */
 function placesFor({ name, place }: Need): string[] {
   const holders = place?.split("/node_modules/") ?? [];
   return [
@@ -79,7 +84,7 @@ interface Located {
   readonly manifest: z.output<typeof manifestSchema>;
 }
 
-/** Finds a package by Node's own rule: the nearest `node_modules` at or above the folder that needs it. */
+/** Resolves a package as Node.js does, in the nearest `node_modules` at or above the dependent's folder. */
 async function locate(need: Need): Promise<Located | undefined> {
   for (let above = need.from; ; above = dirname(above)) {
     const folder = join(above, "node_modules", need.name);
@@ -94,7 +99,9 @@ async function locate(need: Need): Promise<Located | undefined> {
   }
 }
 
-/** Names of the packages that the TypeScript files below a folder import; types alone do not count. */
+/**
+ * Returns the names of the packages that the TypeScript files in a folder tree import. Type-only imports are ignored.
+ */
 export async function importedPackages(folder: string): Promise<Set<string>> {
   const names = new Set<string>();
   for (const entry of await readdir(folder, { withFileTypes: true, recursive: true })) {
@@ -105,7 +112,7 @@ export async function importedPackages(folder: string): Promise<Set<string>> {
   return names;
 }
 
-/** Packages named by the import and export statements of a TypeScript text. */
+/** Returns the packages named in the import and export statements of TypeScript source code. */
 export function packageNames(text: string): string[] {
   const statements = text.matchAll(
     /^\s*(?:import|export)\s(?!type\s)[^;]*?from\s+"([^"]+)"|^import\s+"([^"]+)"|\bimport\("([^"]+)"\)/gm,

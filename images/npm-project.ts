@@ -9,24 +9,24 @@ import { withLock } from "../toolchain/lock.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import type { ImageWork } from "./archive.ts";
 
-/** An npm project of its own: a folder with package.json and package-lock.json whose packages an image runs. */
+/** A separate npm project whose packages an image runs: a folder with package.json and package-lock.json. */
 export interface NpmProject {
-  /** The folder, from the project's root. */
+  /** The project's folder, relative to the repository root. */
   readonly project: string;
-  /** Packages with a native part that has to be made; no other package's install scripts are run. */
+  /** The packages whose native addons must be built. The install scripts of all other packages are skipped. */
   readonly rebuild?: readonly string[];
-  /** Paths below node_modules that are left out, besides maps, types and texts. */
+  /** Paths under node_modules to exclude, in addition to source maps, type declarations and documentation. */
   readonly except?: readonly string[];
 }
 
-/** Files that no program reads: source maps, types, texts, npm's own notes. */
+/** Matches files that are not needed at run time: source maps, type declarations, documentation and npm metadata. */
 const notRun = /(\.map|\.d\.[cm]?ts|\.tsbuildinfo|\.md|\.markdown)$|\/\.package-lock\.json$|\/\.bin$/;
-/** Native programs for other systems. */
+/** Matches prebuilt binaries for operating systems other than Linux. */
 const foreign = /\/prebuilds\/(?!linux-)/;
-/** Leftovers of a native build: objects, archives, Makefiles with this machine's paths. */
+/** Matches intermediate files of a native build: objects, archives, and Makefiles that contain host paths. */
 const buildRest = /^\/build\/(?!Release(\/[^/]+\.node)?$)/;
 
-/** Tells whether the packages would be others, without installing them. */
+/** Returns a hash that changes if the project's packages change, without installing them. */
 export async function projectFingerprint(part: NpmProject): Promise<string> {
   const rules = [notRun, foreign, buildRest].map(({ source }) => source);
   const hash = createHash("sha256").update(JSON.stringify([rules, part.except ?? []]));
@@ -41,9 +41,9 @@ async function installFingerprint(part: NpmProject, cpu: string = process.arch):
 }
 
 /**
- * Puts a project's packages at `to`, as its lock file has them. They are installed once and kept in the cache.
+ * Copies a project's packages to `to`, in the versions of its lock file. They are installed once and cached.
  *
- * @throws EnvironmentError when npm cannot fetch them, or a native part cannot be made
+ * @throws EnvironmentError if npm cannot fetch the packages or a native addon cannot be built
  */
 export async function placeProject(part: NpmProject, to: string, work: ImageWork): Promise<void> {
   const modules = join(await installed(part, work), "node_modules");
@@ -55,14 +55,17 @@ export async function placeProject(part: NpmProject, to: string, work: ImageWork
   });
 }
 
-/** True for a path below node_modules that images leave out; `rebuilt` as in {@link NpmProject}. */
+/**
+ * Returns true if images exclude this path under node_modules. `rebuilt` is the `rebuild` list of the
+ * {@link NpmProject}.
+ */
 export function isLeftOut(path: string, rebuilt: readonly string[] = []): boolean {
   const built = rebuilt.find((name) => path.startsWith(`/${name}/`));
   if (built !== undefined && buildRest.test(path.slice(built.length + 1))) return true;
   return notRun.test(path) || foreign.test(path);
 }
 
-/** The folder with the installed project. */
+/** Installs the project into the cache if needed, and returns its folder. */
 async function installed(part: NpmProject, { home, signal, architecture }: ImageWork): Promise<string> {
   const cpu = nodeArchitecture(architecture ?? hostArchitecture());
   const id = (await installFingerprint(part, cpu)).slice(0, 12);
@@ -99,7 +102,7 @@ async function install(part: NpmProject, cwd: string, cpu: string, signal: Abort
     });
   };
   await npm(
-    ["ci", "--ignore-scripts", "--omit=dev", "--os=linux", `--cpu=${cpu}`], // that of the image
+    ["ci", "--ignore-scripts", "--omit=dev", "--os=linux", `--cpu=${cpu}`], // Install for the image's platform.
     `The packages of ${part.project} cannot be installed`,
     "Check that npm can reach its registry (npm ping), then try again.",
   );

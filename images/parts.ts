@@ -18,25 +18,25 @@ import { packagesImportedBy } from "./npm-packages.ts";
 import { placeProject, projectFingerprint } from "./npm-project.ts";
 import type { ImagePart } from "./table.ts";
 
-/** The same for parts that may be programs of the toolchain. */
+/** The build context for image parts that may be toolchain programs. */
 export interface PartContext extends ImageWork {
-  /** Absolute path of a program of the toolchain. */
+  /** Returns the absolute path of a toolchain program. */
   readonly program: (name: string) => string;
 }
 
-/** Files that take part in a Rust program's build. */
+/** The files and folders that are inputs to a Rust build. */
 const rustSources = ["Cargo.toml", "Cargo.lock", "src", "build.rs"];
 
-/** Left out of distribution packages. */
+/** The documentation folders that are excluded from distribution packages. */
 const documentation = ["usr/share/doc", "usr/share/man", "usr/share/locale", "usr/share/lintian"];
 
-/** Left out of copied packages: nothing that runs reads them. */
+/** Matches the files of npm packages that are not needed at run time. */
 const notRun = /(\.d\.[cm]?ts|\.map|\.md|\.markdown)$|\/(test|tests|\.github)$/;
 
-/** False for those of the project's own files that are left out of images, and are no reason to build one again. */
+/** Returns false for documentation and test files, which are excluded from images and do not trigger a rebuild. */
 export const isCopied = (path: string): boolean => !/(\.md|\.test\.ts|_test\.go)$/.test(path);
 
-/** Sources of a program, as paths from the project's root. */
+/** Returns the source paths of a program, relative to the project root. */
 export function sourcesOf(part: Extract<ImagePart, { kind: "cargo" | "tool" }>): string[] {
   if (part.kind === "cargo") return rustSources.map((name) => `${part.crate}/${name}`);
   const { build = [] } = toolOf(part.program);
@@ -49,7 +49,10 @@ function toolOf(program: string): ToolSpec {
   return tool;
 }
 
-/** Tells whether a part has changed, without building it: whoever compiles it, the same sources are the same part. */
+/**
+ * Returns a string that changes if the part changes, without building the part. It depends on the sources, not on the
+ * compiler.
+ */
 export async function fingerprint(part: ImagePart): Promise<string> {
   switch (part.kind) {
     case "files":
@@ -86,7 +89,7 @@ export async function fingerprint(part: ImagePart): Promise<string> {
   }
 }
 
-/** Puts a part into the build context, made by the tools and compilers of this machine. */
+/** Builds a part with the host's tools and compilers, and adds it to the build context. */
 export async function place(part: ImagePart, folder: string, context: PartContext): Promise<void> {
   const to = join(folder, part.to);
   await mkdir(dirname(to), { recursive: true });
@@ -124,8 +127,8 @@ export async function place(part: ImagePart, folder: string, context: PartContex
 }
 
 /**
- * Puts into a build context what Docker makes a part of: the sources of programs, packages and files as they are. Docker has
- * Node.js and the distribution's files itself.
+ * Adds the inputs that Docker needs for a part to the build context: program sources, packages and plain files. Docker
+ * provides Node.js and the distribution packages itself.
  */
 export async function placeSources(part: ImagePart, folder: string, work: ImageWork): Promise<void> {
   switch (part.kind) {
@@ -144,9 +147,9 @@ export async function placeSources(part: ImagePart, folder: string, work: ImageW
         if (existsSync(from)) await cp(from, join(folder, path), { recursive: true, filter: isCopied });
       }
       return;
-    case "npm-project": // Docker makes native parts, for the system of the image
+    case "npm-project": // Docker builds the native addons for the image's platform.
       return await placeProject({ ...part, rebuild: [] }, join(folder, part.to), work);
-    case "busybox": // every assembled image has this part, and its build file runs the script
+    case "busybox": // Every assembled image has this part, and its Containerfile runs the script.
       return await cp(join(sourceRoot, alternativesScript), join(folder, alternativesScript));
     case "node":
     case "distribution":
@@ -165,16 +168,22 @@ async function copyPart(part: Extract<ImagePart, { kind: "files" | "local" | "np
   }
 }
 
-/** Folder of the npm package with the Node.js binary for this machine's processor. */
+/** Returns the folder of the npm package that contains the Node.js binary for the host's architecture. */
 export const nodePackage = (): string =>
   dirname(createRequire(join(sourceRoot, "package.json")).resolve(`node-linux-${process.arch}/package.json`));
 
-/** Packages inside a package are in the list themselves; the rest is copied but for what never runs. */
+/**
+ * Returns true if a file of an npm package is needed at run time. Nested packages are skipped because they are copied
+ * separately.
+ */
 function isPackageFile(top: string, path: string): boolean {
   return path === top || (basename(path) !== "node_modules" && !notRun.test(path));
 }
 
-/** SHA-256 over the names, modes and contents of a file, or of what is copied of a folder; `none` where there is none. */
+/**
+ * Returns a SHA-256 hash of the names, modes and contents of a file or of a folder's copied files, or `none` if the
+ * path does not exist.
+ */
 export async function hashTree(path: string): Promise<string> {
   const hash = createHash("sha256");
   const info = await ifMissing(stat(path), undefined);

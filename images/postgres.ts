@@ -1,14 +1,14 @@
-/** The version whose folder the build file names. */
+/** The PostgreSQL version in the Containerfile's paths. Other versions are symlinked to that folder. */
 const usualVersion = 15;
 
-/** Libraries of PostgreSQL, and a shell, with which it asks its programs for their versions. */
+/** The libraries that PostgreSQL needs, and a shell, which it uses to check the versions of its programs. */
 const libraries = `
   busybox-static dash tzdata
   libaudit1 libcap-ng0 libcap2 libcom-err2 libgcrypt20 libgpg-error0 libgssapi-krb5-2 libk5crypto3 libkeyutils1
   libkrb5-3 libkrb5support0 liblz4-1 liblzma5 libpam0g libpq5 libsasl2-2 libsystemd0 libtinfo6 libzstd1 zlib1g
 `;
 
-/** Differences between distributions: the version, and libraries that have other names or are not needed. */
+/** The PostgreSQL version of each distribution, and the libraries that differ between distributions. */
 const releases = {
   "debian 12": {
     version: 15,
@@ -31,7 +31,10 @@ const releases = {
   },
 };
 
-/** PostgreSQL of a distribution (`debian 12`); of one that is not known here, the names of Debian 12 are tried. */
+/**
+ * Returns the PostgreSQL image part for a distribution such as `debian 12`. Unknown distributions use the package names
+ * of Debian 12.
+ */
 export function postgresPart(distribution: string) {
   const { version, libraries: own } = releases[distribution as keyof typeof releases] ?? releases["debian 12"];
   const packages = [

@@ -1,14 +1,14 @@
-/** An image reference with everything that container engines add to a short one. */
+/** A fully qualified image reference, with the defaults that container engines add to a short name. */
 export interface ImageReference {
-  /** The name that containerd knows the image by: a digest takes the place of the tag. */
+  /** The image's name in containerd. If the reference has a digest, the digest replaces the tag. */
   readonly name: string;
-  /** Address of the registry. */
+  /** The URL of the registry. */
   readonly registry: string;
-  /** On this machine, where registries need no TLS. */
+  /** True if the registry is on localhost and therefore needs no TLS. */
   readonly isLocal: boolean;
 }
 
-/** Completes an image reference: `busybox` is `docker.io/library/busybox:latest`. */
+/** Expands an image reference. For example, `busybox` becomes `docker.io/library/busybox:latest`. */
 export function parseReference(reference: string): ImageReference {
   const [first = "", ...rest] = reference.split("/");
   const hasHost = rest.length > 0 && (/[.:]/.test(first) || first === "localhost");

@@ -8,34 +8,34 @@ import type { BuiltImage } from "./archives.ts";
 import { runBuildah } from "./buildah.ts";
 import { parseReference } from "./reference.ts";
 
-/** A registry that images are copied to; buildah reads the user's own logins (`~/.docker/config.json`). */
+/** A registry to push images to. buildah reads the user's credentials from `~/.docker/config.json`. */
 export interface Registry {
   /** Host and path, e.g. `ghcr.io/example/orrery`. */
   readonly prefix: string;
-  /** Plain HTTP or a certificate nobody knows, for registries on this machine. */
+  /** True to allow plain HTTP or an untrusted certificate, for local registries. */
   readonly insecure: boolean;
 }
 
 /** An image in a registry. */
 export interface PushedImage {
   readonly name: string;
-  /** With its content tag. */
+  /** The image's reference with its content tag. */
   readonly tagged: string;
-  /** By digest: what to give to `--image`. */
+  /** The image's reference by digest, for use with `--image`. */
   readonly reference: string;
 }
 
-/** An image that a registry holds, compared with the one that these sources make. */
+/** The result of comparing an image in a registry with the image built from the current sources. */
 export interface VerifiedImage {
   readonly name: string;
   readonly tagged: string;
   readonly outcome: "same" | "different" | "absent";
-  /** Ids (digests of the configurations) of the image built here and of the registry's. */
+  /** The ID (configuration digest) of the locally built image. `there` is the ID of the image in the registry. */
   readonly here: string;
   readonly there?: string;
 }
 
-/** Copies images to a registry under their content tags. */
+/** Pushes images to a registry under their content tags. */
 export async function pushImages(
   home: OrreryHome,
   buildah: string,
@@ -66,10 +66,10 @@ export async function pushImages(
 }
 
 /**
- * Pulls an image for a cluster that reaches no registry.
+ * Pulls an image on the host, for a cluster that cannot reach any registry.
  *
- * @param use Takes the image from its archive, which is removed afterwards
- * @throws EnvironmentError when the registry does not give it
+ * @param use Loads the image from its archive, which is deleted afterwards
+ * @throws EnvironmentError if the image cannot be pulled
  */
 export async function pullImage<Result>(
   home: OrreryHome,
@@ -88,7 +88,7 @@ export async function pullImage<Result>(
       const id = (await command(["pull", "--quiet", `--tls-verify=${!isLocal}`, `docker://${name}`])).trim();
       await command(["push", "--quiet", id, `docker-archive:${archive}:${archived}`]);
     } catch (error) {
-      const reason = messageOf(error).trim().split("\n").at(-1) ?? ""; // the lines before it tell of its attempts
+      const reason = messageOf(error).trim().split("\n").at(-1) ?? ""; // The earlier lines only report retries.
       progress.fail(task, reason);
       throw new EnvironmentError(
         `The image ${reference} cannot be pulled: ${reason}`,
@@ -101,7 +101,9 @@ export async function pullImage<Result>(
   });
 }
 
-/** Compares images in a registry with those built here: the id is a digest over everything that is in an image. */
+/**
+ * Compares images in a registry with the locally built images by ID, which is a digest of an image's entire content.
+ */
 export async function verifyImages(
   home: OrreryHome,
   buildah: string,
@@ -139,7 +141,7 @@ export const taggedIn = (registry: Registry, image: BuiltImage): string =>
 
 type Command = (args: readonly string[]) => Promise<string>;
 
-/** Runs buildah on a storage of its own that is gone afterwards, so that no build's storage is touched. */
+/** Runs buildah with temporary storage, so that the storage used for builds is not affected. */
 async function inStorage<Result>(
   home: OrreryHome,
   buildah: string,

@@ -16,22 +16,22 @@ import { packagesImportedBy } from "./npm-packages.ts";
 import { nodePackage } from "./parts.ts";
 import { type ImageName, type ImagePart, recipeOf } from "./table.ts";
 
-/** One thing an image holds that has a version of its own. */
+/** A versioned component of an image, such as a package or a binary. */
 interface Ingredient {
-  /** Type of its package URL (https://github.com/package-url/purl-spec). */
+  /** The package URL type (https://github.com/package-url/purl-spec). */
   readonly type: "deb" | "npm" | "cargo" | "golang" | "conda" | "generic";
   readonly namespace?: string | undefined;
   readonly name: string;
   readonly version: string;
-  /** SPDX expression, where its own files say so. */
+  /** The SPDX license expression, if the component declares one. */
   readonly license?: string | undefined;
 }
 
 /**
- * The contents of a built image as a CycloneDX 1.6 document: packages of the distribution, npm packages,
- * crates, Go modules as they are linked into programs, and the Node.js binary. The same image gives the same text.
+ * Returns the software bill of materials of a built image as a CycloneDX 1.6 document. It lists distribution packages,
+ * npm packages, crates, linked Go modules and the Node.js binary. The same image always gives the same document.
  *
- * @throws EnvironmentError when the tool that lists one kind of them, `go` or `cargo`, is not there
+ * @throws EnvironmentError if `go` or `cargo` is needed to list dependencies and is not installed
  */
 export async function softwareBill(image: BuiltImage, context: ImageWork): Promise<string> {
   const ingredients = new Map<string, Ingredient>();
@@ -113,7 +113,7 @@ async function importedPackages(importedBy: readonly string[]): Promise<Ingredie
   );
 }
 
-/** Packages that a lock file installs, without those for development only. */
+/** Returns the packages in a lock file, excluding development dependencies. */
 async function lockedPackages(file: string): Promise<Ingredient[]> {
   const { packages } = lockSchema.parse(JSON.parse(await readFile(file, "utf8")));
   return Object.entries(packages).flatMap(([path, { version, license, dev }]) => {
@@ -129,7 +129,7 @@ function npmIngredient(full: string, version: string, license: string | undefine
   return { type: "npm", name, version, namespace, license };
 }
 
-/** Older packages write licenses in other forms; those say nothing here. */
+/** Older packages declare licenses in other formats, which are ignored. */
 const licenseSchema = z.string().optional().catch(undefined);
 const manifestSchema = z.object({ version: z.string(), license: licenseSchema });
 const lockSchema = z.object({
@@ -143,7 +143,7 @@ async function installedVersion(folder: string): Promise<string> {
   return manifestSchema.parse(JSON.parse(await readFile(join(folder, "package.json"), "utf8"))).version;
 }
 
-/** Every crate that is linked into a crate's programs: no tests, no build scripts. */
+/** Returns the crates that are linked into a crate's programs, excluding development and build dependencies. */
 async function crates(manifest: string, { signal }: ImageWork): Promise<Ingredient[]> {
   const shape = ["--edges", "normal", "--prefix", "none", "--no-dedupe", "--format", "{p}|{l}"];
   const { env, uid, gid } = await rustUser(process.env);
@@ -156,7 +156,10 @@ async function crates(manifest: string, { signal }: ImageWork): Promise<Ingredie
   });
 }
 
-/** A Go program says itself which modules are in it; of others only the version is known. */
+/**
+ * Returns the components of a toolchain program. Go binaries embed their module list. For other programs, only the
+ * version is known.
+ */
 async function programIngredients(program: string, context: ImageWork): Promise<Ingredient[]> {
   const name = (Object.keys(tools) as ToolName[]).find((tool) => tools[tool].programs.some((own) => own === program));
   const entry = name === undefined ? undefined : await locateTool(context.home, name, { signal: context.signal });
@@ -172,7 +175,7 @@ async function programIngredients(program: string, context: ImageWork): Promise<
   return [{ type: "generic", name: program, version: entry.version }, ...goModules(text)];
 }
 
-/** Modules of the output of `go version -m`; one that stands in for another is the one that is in the program. */
+/** Parses the modules from the output of `go version -m`. For a replaced module, only the replacement is listed. */
 export function goModules(text: string): Ingredient[] {
   const modules: Ingredient[] = [];
   for (const line of text.split("\n")) {

@@ -7,25 +7,27 @@ import { sourceRoot } from "../toolchain/source-root.ts";
 import { runsOn } from "./image-architectures.ts";
 import { type ImageName, isImageName, upstreamImage } from "./table.ts";
 
-/** The source of an image: a registry, or this machine, which builds it. */
+/** The source of an image: either a registry reference or a local build. */
 export type ImageSource = { readonly reference: string } | { readonly build: ImageName };
 
-/** The facts that decide where images come from. */
+/** The inputs that determine the source of each image. */
 export interface ImageFacts {
-  /** References that the user named, by image name. */
+  /** The references that the user specified, by image name. */
   readonly named: Readonly<Record<string, string>>;
-  /** Names of images that this machine has built before; absent for clusters that take no images of this machine. */
+  /**
+   * The names of the images previously built on this machine. Omitted if the cluster cannot use locally built images.
+   */
   readonly built?: readonly string[] | undefined;
-  /** References of the images that were published with this version; default: those of its release. */
+  /** The references of the images published with this version. Defaults to the list shipped with the release. */
   readonly released?: Readonly<Record<string, string>>;
 }
 
 /**
- * Finds where a cluster gets the image of a name, in this order: named by the user, released with this version,
- * upstream's, built here. An image that was built here before is built here again, so that a deployed network does not
- * get other images when a registry can be reached one day and not the next.
+ * Chooses the source of an image, in this order: a user override, this version's release, upstream, a local build. An
+ * image that was built locally before is built locally again, so that a deployed network's images do not depend on
+ * whether a registry is reachable.
  *
- * @returns undefined when the user has to name one
+ * @returns undefined if the user must specify a reference
  */
 export function imageSource(
   name: string,
@@ -41,11 +43,13 @@ export function imageSource(
   return published === undefined ? undefined : { reference: published };
 }
 
-/** The reference that the user named for an image. */
+/** Returns the reference that the user specified for an image, if any. */
 export const namedReference = (named: ImageFacts["named"], name: string): string | undefined =>
   named[name] ?? named[formerName(name)];
 
-/** The release workflow writes this file into a release; a clone has none and builds the project's own images. */
+/**
+ * The release workflow adds this file to each release. A git clone does not have it and builds Orrery's images locally.
+ */
 const releaseFile = join(sourceRoot, "images/released.json");
 
 function releasedImages(): Readonly<Record<string, string>> {

@@ -9,17 +9,17 @@ import type { NpmProject } from "./npm-project.ts";
 import { postgresPart } from "./postgres.ts";
 
 /**
- * One thing an image is made of; `to` is its place in the build context. Docker compiles programs itself: its contexts have
- * their sources instead.
+ * One input of an image. `to` is its path in the build context. Build contexts for Docker contain the sources of
+ * programs instead of their binaries, because Docker compiles them itself.
  */
 export type ImagePart =
   /** A program of the toolchain. */
   | { readonly kind: "tool"; readonly program: string; readonly to: string }
-  /** A Rust program of ours. */
+  /** One of Orrery's Rust programs. */
   | { readonly kind: "cargo"; readonly crate: string; readonly program: string; readonly to: string }
-  /** A folder or file of this repository as it is. */
+  /** A file or folder from this repository, copied unchanged. */
   | { readonly kind: "files"; readonly from: string; readonly to: string }
-  /** A file or folder of the user's, by its absolute path. */
+  /** A user's file or folder, given by its absolute path. */
   | { readonly kind: "local"; readonly from: string; readonly to: string }
   /** A program from the Go module proxy, as `<package>@<version>`; `to` is its folder. */
   | { readonly kind: "go"; readonly program: string; readonly to: string }
@@ -27,56 +27,59 @@ export type ImagePart =
   | { readonly kind: "conda"; readonly packages: readonly string[]; readonly to: string }
   /** A shell and the usual commands; `to` is the root of the image. */
   | { readonly kind: "busybox"; readonly to: string }
-  /** The npm packages that the TypeScript files of some folders import, with all they depend on. */
+  /** The npm packages that the TypeScript files in the given folders import, with their transitive dependencies. */
   | { readonly kind: "npm"; readonly importedBy: readonly string[]; readonly to: string }
-  /** The packages of an npm project of its own, for programs that are not this project's. */
+  /** The packages of a separate npm project, for third-party programs. */
   | ({ readonly kind: "npm-project"; readonly to: string } & NpmProject)
   /** The Node.js binary. */
   | { readonly kind: "node"; readonly to: string }
   /**
-   * The files of distribution packages, without documentation and without the paths in `except`. With `complete`, all
-   * packages that they depend on come along.
+   * The files of distribution packages, excluding documentation and the paths in `except`. With `complete`, all their
+   * dependencies are included too.
    */
   | {
       readonly kind: "distribution";
       readonly packages: readonly string[];
       readonly complete?: true;
       readonly except?: readonly string[];
-      /** Links to make among them: target by path. */
+      /** Symbolic links to create, as targets by path. */
       readonly links?: Readonly<Record<string, string>>;
       readonly to: string;
     };
 
 /** The recipe of one image. */
 export interface ImageSpec {
-  /** Purpose of the image, for people. */
+  /** A human-readable description of the image. */
   readonly description: string;
-  /** Upstream's image of the same program, run with the same arguments; absent for programs of our own. */
+  /** The upstream image of the same program, which accepts the same arguments. Omitted for Orrery's own programs. */
   readonly upstream?: string;
-  /** Build file beside this one; `build-file.ts` fills in what is in it between `${` and `}`. */
+  /** The Containerfile template in this folder. `build-file.ts` fills in its `${...}` placeholders. */
   readonly buildFile: string;
-  /** Further values for the build file. */
+  /** Additional values for the template's placeholders. */
   readonly values?: Readonly<Record<string, string>>;
-  /** Default: the first program among its parts. */
+  /** The entrypoint. Defaults to the first program in `parts`. */
   readonly entrypoint?: readonly string[];
-  /** User and group of compiled programs, by their numbers; default 65532. */
+  /** The numeric user and group that compiled programs run as. Both default to 65532. */
   readonly user?: string;
-  /** Another image of this table that this one starts from: the build argument BASE. */
+  /** The image in this table to build on, which is passed as the build argument BASE. */
   readonly base?: "base";
   readonly parts: readonly ImagePart[];
-  /** A folder of the user's that is built as it is, with the build file in it. */
+  /** A user's folder that is used unchanged as the build context. It contains the Dockerfile. */
   readonly context?: string;
-  /** Not for pods of an experiment: part of the cluster, of other images, or of tests. */
+  /** True if the image is used by the cluster, by other images or by tests, and not by an experiment's pods. */
   readonly internal?: true;
 }
 
-/** Folders and files of this repository, each in its place below `app`. */
+/** Returns parts that copy files and folders of this repository to the same paths under `app`. */
 const files = (...paths: readonly string[]): ImagePart[] =>
   paths.map((from) => ({ kind: "files", from, to: `app/${from}` }));
 
 const node = "/usr/local/bin/node";
 
-/** A program of ours below `nodes/` that Node.js runs as it is, with its packages and what such programs share. */
+/**
+ * Returns the recipe of a program under `nodes/` that Node.js runs from source, including its npm packages and the
+ * shared modules.
+ */
 const nodeProgram = (folder: string) => ({
   buildFile: "node.Containerfile",
   base: "base" as const,
@@ -88,21 +91,23 @@ const nodeProgram = (folder: string) => ({
   ] as const satisfies ImagePart[],
 });
 
-/** A Rust program of ours. */
+/** Returns the recipe of one of Orrery's Rust programs. */
 const rustProgram = (crate: string, program: string) => ({
   buildFile: "rust.Containerfile",
   base: "base" as const,
   parts: [{ kind: "cargo", crate, program, to: program }] as const satisfies ImagePart[],
 });
 
-/** Programs of the toolchain, each by its name there and the one it has in the image. */
+/**
+ * Returns the recipe for toolchain programs, given a map from each toolchain name to the program's name in the image.
+ */
 const toolPrograms = (programs: Readonly<Record<string, string>>) => ({
   buildFile: "tool.Containerfile",
   base: "base" as const,
   parts: Object.entries(programs).map(([program, to]) => ({ kind: "tool" as const, program, to })),
 });
 
-/** Every image of this project. Their tags are made of what goes into them. */
+/** All images of this project. Each image's tag is a hash of its inputs. */
 export const images = {
   pause: {
     description: "first process of every pod sandbox",
@@ -130,12 +135,12 @@ export const images = {
   "fault-agent": {
     description: "injects faults on the network links of pods: one per node, in a privileged namespace of its own",
     ...rustProgram("nodes/fault-agent", "orrery-fault-agent"),
-    user: "0:0", // capabilities reach no other user of a container
+    user: "0:0", // Added capabilities only take effect for root.
   },
   driver: {
     description: "load driver and conductor: Node.js and the workloads folder",
     buildFile: "node.Containerfile",
-    entrypoint: [node], // pods say which of the workloads
+    entrypoint: [node], // Each pod passes the script to run as an argument.
     base: "base",
     parts: [
       { kind: "node", to: "usr/local/bin/node" },
@@ -152,7 +157,7 @@ export const images = {
   "dht-js": {
     description: "member of a libp2p DHT, on js-libp2p",
     buildFile: "node.Containerfile",
-    // With the usual size of V8's space for new objects, a member grows to 250 MB within a minute of lookups instead of 140.
+    // With V8's default semi-space size, a member grows to 250 MB instead of 140 MB within a minute of lookups.
     entrypoint: [node, "--max-semi-space-size=2", "/app/nodes/dht-js/main.ts"],
     base: "base",
     parts: [
@@ -283,34 +288,36 @@ export const images = {
   },
 } as const satisfies Record<string, ImageSpec>;
 
-/** Images that Docker compiles in and copies from, by the name that build files have for them. */
+/** The images that Docker uses for compiler stages, by the name of their build argument. */
 export const compilerImages = {
   GO: "docker.io/library/golang:1.26.9-bookworm@sha256:d9c68c2c51161e12fd77e4c6320687c9cd86e1af1e3ad6e6cd63ff970641453c",
   NODE: "docker.io/library/node:24.21.0-bookworm-slim@sha256:d6aa754f16b3197301076f047b5def2f02ea1dbbc2ca920407d46d7ec7f87b20",
   RUST: "docker.io/library/rust:1.90-bookworm@sha256:3914072ca0c3b8aad871db9169a651ccfce30cf58303e5d6f2db16d1d8a7e58f",
 } as const;
 
-/** Images that are in no package registry: they can only be pulled. */
+/** Images that must be pulled, because their programs are not available from any package registry. */
 export const pulledImages: Readonly<Record<string, string>> = {
-  "ceramic-anchor-service": "docker.io/ceramicnetwork/ceramic-anchor-service:7996a8a571af", // 0.0.143, by its commit
-  "ceramic-one": "public.ecr.aws/r5b3e0r5/3box/ceramic-one:89b1c0ca3342", // 0.58.0, by its commit
+  // The commit of version 0.0.143.
+  "ceramic-anchor-service": "docker.io/ceramicnetwork/ceramic-anchor-service:7996a8a571af",
+  "ceramic-one": "public.ecr.aws/r5b3e0r5/3box/ceramic-one:89b1c0ca3342", // The commit of version 0.58.0.
   grafana: "docker.io/grafana/grafana:12.3.0@sha256:70d9599b186ce287be0d2c5ba9a78acb2e86c1a68c9c41449454d0fc3eeb84e8",
-  // S3 for the anchor service, whose names have two slashes in a row: later versions, MinIO and others refuse them.
+  // The S3 server for the anchor service, whose object keys contain double slashes. Later rclone versions, MinIO and
+  // others reject such keys.
   rclone: "docker.io/rclone/rclone:1.73.5@sha256:1619a625f845e169c34b952cf40c483c0392965b821c5155cde8cbfd35254a96",
   tessera: "docker.io/quorumengineering/tessera:22.1.7",
 };
 
-/** Upstream's image of a name; undefined for programs of our own. */
+/** Returns the upstream image for a name, or undefined for Orrery's own programs. */
 export function upstreamImage(name: string): string | undefined {
   if (isAssembledImage(name)) return assemblyOf(name)?.pull;
   const spec = isImageName(name) ? recipeOf(name) : undefined;
   return spec?.upstream ?? (Object.hasOwn(pulledImages, name) ? pulledImages[name] : undefined);
 }
 
-/** Name of an image that can be built: one of the table, or one that an experiment describes. */
+/** The name of a buildable image: either an entry in the table or an image that an experiment describes. */
 export type ImageName = keyof typeof images | PackagesImage | FolderImage | AssembledImage;
 
-/** True for names of images that can be built. */
+/** Returns true if the name refers to a buildable image. */
 export function isImageName(name: string): name is ImageName {
   return Object.hasOwn(images, name) || isPackagesImage(name) || isFolderImage(name) || isAssembledImage(name);
 }
@@ -318,9 +325,9 @@ export function isImageName(name: string): name is ImageName {
 const nameTheExperiment = "Give `orrery images` the experiment file instead of this name.";
 
 /**
- * The recipe of an image.
+ * Returns the recipe of an image.
  *
- * @throws EnvironmentError for an image that only an experiment describes, if none was read
+ * @throws EnvironmentError if the image is described by an experiment that has not been loaded
  */
 export function recipeOf(name: ImageName): ImageSpec {
   if (isFolderImage(name)) {
@@ -336,6 +343,6 @@ export function recipeOf(name: ImageName): ImageSpec {
     throw new EnvironmentError(`Only the experiment that describes ${name} can build it.`, nameTheExperiment);
   }
   if (!isPackagesImage(name)) return images[name];
-  // BusyBox's sh and env would run BusyBox's commands, such as awk, in place of those of the packages.
+  // BusyBox's sh and env would prefer BusyBox's built-in commands, such as awk, over those from the packages.
   return assembledRecipe({ packages: [...new Set([...packagesIn(name), "dash", "coreutils"])] });
 }

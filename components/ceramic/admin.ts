@@ -7,10 +7,10 @@ import { didOfSeed } from "./identity.ts";
 import type { Scope } from "./scope.ts";
 
 /**
- * The identity that may have models indexed at every peer: that of the key in the Secret that the section names, or one from
- * the root secret.
+ * Returns the admin identity, which may request model indexing on every peer. Its key is read from the Secret in
+ * `network.privateKeySecret`, or else derived from the root secret.
  *
- * @returns its DID, and the seed of its Ed25519 key, 32 bytes in hex; a secret
+ * @returns the DID, and the Ed25519 seed (32 bytes in hex) as a Pulumi secret
  */
 export function adminOf({ name, args, parent }: Scope) {
   const { privateKeySecret } = args.experiment.network;

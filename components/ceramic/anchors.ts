@@ -21,16 +21,19 @@ import { anchorSelector } from "./policies.ts";
 import type { Scope } from "./scope.ts";
 import { anchorService } from "./settings.ts";
 
-/** Name of ganache's chain and network; the one js-ceramic knows for networks of one's own. */
+/** The chain ID and network ID of ganache. js-ceramic expects this ID on local networks. */
 const chainId = "1337";
 const mebi = 2 ** 20;
-/** Loaded before ganache, which writes the keys of its accounts into its log and has no option against it. */
+/**
+ * A script that is preloaded into ganache to redact the wallet key. Ganache logs its account keys and has no option to
+ * disable that.
+ */
 const hideKey = `const print = console.log;
 const hidden = (text) => String(text).split(process.env.WALLET_KEY).join("(hidden)");
 console.log = (...texts) => print(...texts.map(hidden));
 `;
 
-/** The anchor service or the chain: a pod with a volume and a Service of its own name. */
+/** The anchor service or the blockchain. Each has one pod, a volume and a Service with the same name. */
 interface AnchorPart extends AnchorProgram {
   readonly name: string;
   readonly port: number;
@@ -40,9 +43,10 @@ interface AnchorPart extends AnchorProgram {
 }
 
 /**
- * The anchor service and the chain of a local network; empty where it has none of its own.
+ * Creates the anchor service and the blockchain of a local network. Creates nothing if the network does not host them
+ * itself.
  *
- * @returns to be waited for: peers end at once when they do not find them
+ * @returns the resources that peers must wait for, because a peer exits immediately if it cannot reach them
  */
 export function createAnchors(scope: Scope): pulumi.Resource[] {
   const { args, peers, parent } = scope;
@@ -76,7 +80,8 @@ export function createAnchors(scope: Scope): pulumi.Resource[] {
       "/data/chain",
       "--wallet.accounts",
       `0x$(WALLET_KEY),${10n ** 24n}`,
-      ...(upstream ? ["--miner.blockTime", "1"] : []), // it waits for blocks after a transaction's own
+      // The anchor service waits for confirmation blocks after each transaction.
+      ...(upstream ? ["--miner.blockTime", "1"] : []),
     ],
     env: [
       secretVariable("WALLET_KEY", wallet.metadata.name, "key"),
@@ -102,7 +107,7 @@ export function createAnchors(scope: Scope): pulumi.Resource[] {
   return [chainSet, casSet];
 }
 
-/** nodes/cas. */
+/** Returns the container settings of nodes/cas, the stub for ceramic-anchor-service. */
 const standIn = ({ cas }: CeramicSection, chainUrl: string): AnchorProgram => ({
   image: "cas",
   probe: { httpGet: { path: "/api/v0/healthcheck", port: "http" } },
@@ -123,7 +128,7 @@ function createPart({ name, args, parent }: Scope, part: AnchorPart): k8s.apps.v
   program.allow("traffic", {
     ingress: [
       { from: part.callers.map(pods), ports: tcp(part.port) },
-      { from: [addresses(target.apiServerCidr)], ports: tcp(part.port) }, // probes
+      { from: [addresses(target.apiServerCidr)], ports: tcp(part.port) }, // Health probes.
     ],
     egress: part.egress,
   });
@@ -151,7 +156,8 @@ function anchorContainer(
     ports: containerPorts({ http: part.port }),
     resources: resourcesOrDefaults({}, { cpu: 0.1, memory: part.memory }, devMode),
     readinessProbe: { ...part.probe, periodSeconds: 2, timeoutSeconds: 5 },
-    startupProbe: { ...part.probe, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 }, // slow with little CPU
+    // Startup is slow with little CPU.
+    startupProbe: { ...part.probe, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 },
     livenessProbe: { ...part.probe, periodSeconds: 30, timeoutSeconds: 30 },
     volumeMounts: [
       ...(part.dataPath === undefined ? [] : [{ name: dataVolume, mountPath: part.dataPath }]),

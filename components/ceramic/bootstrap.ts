@@ -5,15 +5,16 @@ import { bootstrapVariables, resourcesOrDefaults } from "./pod.ts";
 import { bootstrapSelector } from "./policies.ts";
 import type { Scope } from "./scope.ts";
 
-/** Longest the peers may take to answer and be connected, in seconds. */
+/** The maximum time for the peers to respond and connect to each other, in seconds. */
 const deadlineSeconds = 300;
 const peersPath = "/keramik-peers";
 
 /**
- * The Job that connects the peers. Its name is made of the peers and the method, so that other peers make another Job;
- * undefined where there is nobody to connect.
+ * Creates the Job that connects the peers. Its name contains a hash of the peers and the method, so changing either
+ * creates a new Job.
  *
- * @returns done means that every peer is connected to at least one other
+ * @returns the Job, which completes when every peer has at least one connection, or undefined if no bootstrap is
+ * planned
  */
 export function createBootstrap(
   { name, args, plan, peers: { labels }, parent }: Scope,
@@ -32,7 +33,8 @@ export function createBootstrap(
         name: bootstrap.name,
         namespace: args.namespace.created,
         labels: own,
-        annotations: { "pulumi.com/replaceUnready": "true" }, // a failed Job stays failed, whatever is fixed
+        // A failed Job never recovers, so the next update must replace it.
+        annotations: { "pulumi.com/replaceUnready": "true" },
       },
       spec: {
         backoffLimit: 4,
@@ -46,7 +48,7 @@ export function createBootstrap(
                 name: "bootstrap",
                 image: image ?? args.target.images("ceramic"),
                 imagePullPolicy,
-                // another image is Keramik's runner, or understands what it does
+                // A custom image must be Keramik's runner or accept the same arguments.
                 ...(image === undefined
                   ? { command: ["/usr/local/bin/node", "nodes/ceramic/bootstrap.ts"] }
                   : { args: ["bootstrap"] }),

@@ -5,39 +5,43 @@ import { ownDatabase, resourcesOrDefaults } from "./pod.ts";
 import type { Scope } from "./scope.ts";
 import { ports } from "./settings.ts";
 
-/** A program in the pod of the anchor service or of the chain. */
+/** The container settings for the anchor service or the blockchain. */
 export interface AnchorProgram {
   readonly image: string;
   readonly probe: k8s.types.input.core.v1.Probe;
   readonly args: readonly string[];
   readonly env: k8s.types.input.core.v1.EnvVar[];
-  /** Mount path of the volume `data`, for programs that keep anything. */
+  /** The mount path of the `data` volume. Omitted if the program stores no data. */
   readonly dataPath?: string;
   readonly memory: number;
-  /** Seconds it may take to end; 5 when absent. */
+  /** The termination grace period, in seconds. Defaults to 5. */
   readonly graceSeconds?: number;
-  /** Programs it needs beside it, started before it. */
+  /** Sidecar containers, which start before the main container. */
   readonly sidecars?: k8s.types.input.core.v1.Container[];
-  /** Volumes besides `data` and `tmp`, theirs among them. */
+  /** Pod volumes in addition to `data` and `tmp`, including the volumes of the sidecars. */
   readonly volumes?: k8s.types.input.core.v1.Volume[];
-  /** Mount paths of those that the program itself reads, by name. */
+  /** The read-only mounts of the main container, as mount paths by volume name. */
   readonly reads?: Readonly<Record<string, string>>;
 }
 
 const mebi = 2 ** 20;
-/** Loopback ports on which the programs of the pod reach each other. */
+/** The loopback ports on which the containers of the pod reach each other. */
 const local = { ipfs: 5101, objects: 9000 } as const;
-/** The contract that Ceramic nodes accept anchors from; on a chain of one's own nothing needs to be there. */
+/**
+ * The address of the contract from which Ceramic nodes accept anchors. On a local chain, the contract need not be
+ * deployed.
+ */
 const contract = "0x231055A0852D67C7107Ad0d0DFeab60278fE6AdC";
-/** The image's own command without npm, which would not pass signals on. */
+/** The image's default command without npm, which does not forward signals. */
 const command = ["node", "--loader", "tsm", "./build/main.js"];
 
 /**
- * ceramic-anchor-service (0.0.143) as its own operators run it, without their queues: an API that takes requests, a
- * worker that anchors what waits, PostgreSQL for requests, and S3 for the proofs that both share. The worker does not
- * start without an IPFS node, and stores nothing there.
+ * Returns the container settings of ceramic-anchor-service (0.0.143), set up as in production but without message
+ * queues: an API that accepts requests, a worker that anchors pending requests, PostgreSQL for the requests, and S3 for
+ * the proofs that the API and the worker share. The worker needs an IPFS node to start, but stores nothing in it.
  *
- * @param secret Name of the Secret with `key`, of the account that pays, and `password`, which upstream writes into its log
+ * @param secret The name of the Secret with `key` (the key of the paying account) and `password` (which the service
+ * logs)
  */
 export function anchorServiceProgram({ args }: Scope, chainUrl: string, secret: pulumi.Input<string>): AnchorProgram {
   const { network } = args.experiment;
@@ -69,12 +73,12 @@ export function anchorServiceProgram({ args }: Scope, chainUrl: string, secret: 
   ];
   return {
     image: "ceramic-anchor-service",
-    args: ["timeout", "--kill-after=1", "0", ...command], // it does not end when it is told to
+    args: ["timeout", "--kill-after=1", "0", ...command], // The service ignores SIGTERM, so `timeout` kills it.
     env: [...variables({ APP_MODE: "server", APP_PORT: "8081", MULTIPROCESS_SIZE: "1" }), ...common],
-    // Its own health check fails on a busy machine.
+    // The service's health check endpoint fails on a busy machine.
     probe: { httpGet: { path: "/api/v0/service-info/supported_chains", port: "http" } },
     memory: 512 * mebi,
-    graceSeconds: 45, // a batch that is cut off is taken up again after three hours
+    graceSeconds: 45, // An interrupted batch is not retried for three hours.
     volumes: [{ name: "postgres-run", emptyDir: { sizeLimit: "1Mi" } }],
     sidecars: [
       sidecar({
@@ -117,12 +121,12 @@ export function anchorServiceProgram({ args }: Scope, chainUrl: string, secret: 
             IPFS_PUBSUB_TOPIC: "anchors",
             METRICS_PORT: String(ports.metrics),
             MIN_STREAM_COUNT: "1",
-            SCHEDULER_INTERVAL_MS: String(network.cas.batchLinger * 1_000), // it adds 5 s
+            SCHEDULER_INTERVAL_MS: String(network.cas.batchLinger * 1_000), // The service adds 5 s to this interval.
           }),
           ...common,
         ],
         ports: [{ name: "metrics", containerPort: ports.metrics }],
-        // It has made the tables by then, which two programs cannot do at once.
+        // When this port opens, the worker has created the database tables. The API must not create them concurrently.
         startupProbe: { tcpSocket: { port: "metrics" }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 },
         resources: room(0.1, 384),
         volumeMounts: [tmp],

@@ -11,30 +11,30 @@ import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
 import { peerIdentity } from "./identity.ts";
 import { anchorService, ports } from "./settings.ts";
 
-/** Peers that are alike: one StatefulSet, its headless Service, its ConfigMap and its Secret. */
+/** A group of identical peers, which share one StatefulSet, headless Service, ConfigMap and Secret. */
 export type Group = ReturnType<typeof ceramicGroups>[number];
 
-/** A resolved Ceramic network: plain data, the same for the same input. */
+/** A resolved Ceramic network as plain data. The same input always gives the same plan. */
 export type CeramicPlan = ReturnType<typeof planCeramic>;
 
-/** Plans a Ceramic network in a namespace; `seed` is the experiment's. */
+/** Plans a Ceramic network in a namespace. `seed` is the experiment's random seed. */
 export function planCeramic(network: CeramicSection, seed: number, namespace: string) {
   const groups = ceramicGroups(network);
   const peers = groups
     .flatMap(({ name, replicas, ipfs }) =>
       Array.from({ length: replicas }, (_, member) => ({
         group: name,
-        member, // in its group
+        member, // The index within the group.
         pod: `${name}-${member}`,
-        host: `${name}-${member}.${name}.${namespace}.svc.cluster.local`, // follows the pod wherever it is started
+        host: `${name}-${member}.${name}.${namespace}.svc.cluster.local`, // This DNS name survives rescheduling.
         ipfsKind: ipfs.kind,
       })),
     )
-    .map((peer, ordinal) => ({ ...peer, ordinal })); // in the network
+    .map((peer, ordinal) => ({ ...peer, ordinal })); // The index within the whole network.
   return { groups, peers, bootstrap: planBootstrap(network, seed, peers) };
 }
 
-/** The Job that connects the peers; other peers or another method give it another name. */
+/** Plans the Job that connects the peers. The Job's name changes if the peers or the method change. */
 function planBootstrap({ bootstrap }: CeramicSection, seed: number, peers: readonly { readonly pod: string }[]) {
   const { enabled, method, n } = bootstrap;
   if (!enabled || peers.length < 2) return undefined;
@@ -42,11 +42,14 @@ function planBootstrap({ bootstrap }: CeramicSection, seed: number, peers: reado
   return { name: `bootstrap-${hash}`, method, n, seed };
 }
 
-/** The peers with the identities that the groups' keys make. */
+/** Returns the peers with their public identities, which are derived from the group keys. */
 export const knownPeers = ({ peers }: CeramicPlan, groupKeys: Readonly<Record<string, string>>) =>
   peers.map((peer) => ({ ...peer, ...peerIdentity(groupKeys[peer.group] ?? "", peer.group, peer.member) }));
 
-/** The peers file, in Keramik's format with a few more fields: who the peers are and where they answer. */
+/**
+ * Returns the peers file, which lists the identity and addresses of each peer. It uses Keramik's format with a few
+ * extra fields.
+ */
 export function peersDocument(peers: ReturnType<typeof knownPeers>): string {
   const entries = peers.map(({ host, pod, peerId, did, ipfsKey, didKey }) => ({
     ceramic: {
@@ -64,16 +67,16 @@ export function peersDocument(peers: ReturnType<typeof knownPeers>): string {
   return `${JSON.stringify(entries, null, 2)}\n`;
 }
 
-/** A volume of each peer of a group. */
+/** A volume that every peer of a group has. */
 export interface PeerVolume extends SizedVolume {
-  /** The group's own StorageClass. */
+  /** The StorageClass that the group specifies, if any. */
   readonly storageClass: string | undefined;
   readonly classField: string;
 }
 
 const databaseVolume = "postgres-data";
 
-/** Volumes of each peer of a group, by the names that its pods mount them under. */
+/** Returns the volumes of each peer in a group, under the names that the pods use to mount them. */
 export function peerVolumes({ name: set, storage, storageClass, ipfs, index, postgres }: Group): PeerVolume[] {
   const group = `network.groups.${set}` as const;
   const volume = (claim: string, part: "" | ".ipfs" | ".postgres", bytes: number) => {
@@ -92,11 +95,12 @@ export function peerVolumes({ name: set, storage, storageClass, ipfs, index, pos
 }
 
 /**
- * js-ceramic looks for streams below a folder of the network's name and for documents in its index, kubo and ceramic-one
- * cannot read each other's blocks, and anchors stay with the service that made them.
+ * Returns the volumes of a Ceramic network and the settings that their data depends on. js-ceramic stores streams in a
+ * folder named after the network and documents in its index, kubo and ceramic-one cannot read each other's blocks, and
+ * anchors are only available from the service that created them.
  *
- * @param pulls true where images of public registries can run
- * @param targetClass StorageClass of volumes for which a group names none
+ * @param pulls True if the cluster can pull images from public registries
+ * @param targetClass The StorageClass for groups that do not specify one
  */
 export function ceramicData(written: CeramicSection, pulls: boolean, targetClass: string | undefined): StoredData {
   const network = withChosenIpfs(written, pulls);
@@ -122,7 +126,7 @@ export function ceramicData(written: CeramicSection, pulls: boolean, targetClass
   };
 }
 
-/** Tells what a network without a record was made with from its StatefulSets. */
+/** Infers the settings of a deployed network from its StatefulSets, for deployments that have no data record. */
 function madeAs({ sets }: Deployed): Record<string, string> {
   const groups = sets.filter(({ environment }) => environment.CERAMIC_GROUP !== undefined);
   const [first] = groups;

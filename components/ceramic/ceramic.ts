@@ -19,12 +19,12 @@ import type { Scope } from "./scope.ts";
 import { daemonConfig, kuboConfig, ports } from "./settings.ts";
 
 /**
- * A Ceramic network: js-ceramic over kubo, or over ceramic-one, in groups of peers that are alike.
+ * A Ceramic network: groups of identical peers that run js-ceramic on top of kubo or ceramic-one.
  *
- * It creates per group a StatefulSet with two volumes per peer, its headless Service, its configuration and the Secret
- * its peers' keys are derived from; for all groups the admin's Secret, the peers file `keramik-peers`, a
- * PodDisruptionBudget, NetworkPolicies, and the Job that connects the peers.
- * Cost: per peer 300m CPU, 768Mi memory and 2Gi of volumes unless the `network` section says otherwise.
+ * For each group, it creates a StatefulSet with two volumes per peer, a headless Service, a ConfigMap, and the Secret
+ * from which the peers' keys are derived. For the whole network, it creates the admin Secret, the peers file
+ * `keramik-peers`, a PodDisruptionBudget, NetworkPolicies, and the Job that connects the peers.
+ * Cost per peer: 300m CPU, 768Mi memory and 2Gi of storage, unless the `network` section overrides them.
  *
  * ```ts
  * const network = new CeramicNetwork("network", {experiment, target, namespace, rootSecret, callers: [driverLabels]},
@@ -51,11 +51,13 @@ export class CeramicNetwork extends pulumi.ComponentResource {
     const keys = Object.fromEntries(
       plan.groups.map((group) => [group.name, args.rootSecret.apply((root) => groupKey(root, "ceramic", group.name))]),
     );
-    const known = pulumi.unsecret(pulumi.all(keys).apply((hex) => knownPeers(plan, hex))); // public identities only
+    // The result contains only public identities.
+    const known = pulumi.unsecret(pulumi.all(keys).apply((hex) => knownPeers(plan, hex)));
     const admin = adminOf(scope);
-    // For whoever has models indexed: drivers. Also under Keramik's name for it.
+    // Drivers need the admin seed to request model indexing. `private-key` is Keramik's name for the same value.
     const credentials = peers.secret("admin", "ceramic-admin", { "admin-seed": admin.seed, "private-key": admin.seed });
-    // Named and changed in place: it is read by peers that start, so a longer list rolls nobody.
+    // The ConfigMap has a fixed name and is updated in place. Peers read it only at startup, so adding peers restarts
+    // no pods.
     const list = peers.configMap("peers", "keramik-peers", { "peers.json": known.apply(peersDocument) });
     peers.disruptionBudget("budget", "ceramic", { maxUnavailable: 1 });
     createPolicies(scope);
@@ -105,13 +107,16 @@ function endpointOf(peer: ReturnType<typeof knownPeers>[number], network: string
 interface GroupParts {
   readonly key: pulumi.Output<string> | undefined;
   readonly admin: ReturnType<typeof adminOf>;
-  /** The ConfigMap with all peers. */
+  /** The ConfigMap that lists all peers. */
   readonly list: k8s.core.v1.ConfigMap;
-  /** Resources that have to serve before a peer starts. */
+  /** The resources that must be ready before a peer starts. */
   readonly anchors: readonly pulumi.Resource[];
 }
 
-/** A group's peers. Labels of all peers alone would let one group's Service answer with another's. */
+/**
+ * Returns the peers of one group. Without the group label, a group's Service would also select the peers of other
+ * groups.
+ */
 const groupOf = ({ peers }: Scope, group: Group): Program => peers.only({ "orrery.dev/group": group.name });
 
 function createGroup(scope: Scope, group: Group, parts: GroupParts): k8s.apps.v1.StatefulSet {

@@ -20,12 +20,15 @@ import { anchorUrls, ceramicEnvironment, paths, ports } from "./settings.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 
-/** The parts of a peer's pod besides its group. */
+/** The inputs for building a peer's pod, in addition to its group. */
 export interface PodParts {
   readonly network: CeramicSection;
   readonly bootstrap: CeramicPlan["bootstrap"];
   readonly target: ClusterTarget;
-  /** Names of the group's ConfigMap and Secret, and of the ConfigMap with the peers. */
+  /**
+   * The names of the group's ConfigMap (`settings`), the group's Secret (`identity`) and the peer list ConfigMap
+   * (`peers`).
+   */
   readonly settings: pulumi.Input<string>;
   readonly identity: pulumi.Input<string>;
   readonly peers: pulumi.Input<string>;
@@ -39,7 +42,10 @@ const defaults = {
   postgres: { cpu: 0.1, memory: 256 * mebi },
 } as const;
 
-/** A peer's pod: prepared by an init container, kubo beside js-ceramic and up before it. */
+/**
+ * Returns the pod spec of a peer. An init container prepares the configuration, and the IPFS sidecar starts before
+ * js-ceramic.
+ */
 export function peerPod(group: Group, parts: PodParts): k8s.types.input.core.v1.PodSpec {
   const spec = {
     terminationGracePeriodSeconds: 5,
@@ -52,7 +58,8 @@ export function peerPod(group: Group, parts: PodParts): k8s.types.input.core.v1.
     ],
     containers: [ceramicContainer(group, parts)],
     volumes: [
-      { name: "config", emptyDir: { medium: "Memory", sizeLimit: "1Mi" } }, // holds the peer's private keys
+      // This volume holds the peer's private keys.
+      { name: "config", emptyDir: { medium: "Memory", sizeLimit: "1Mi" } },
       { name: "tmp", emptyDir: { sizeLimit: "64Mi" } },
       ...(group.index === "postgres" ? [{ name: "postgres-run", emptyDir: { sizeLimit: "1Mi" } }] : []),
       { name: "settings", configMap: { name: parts.settings } },
@@ -89,13 +96,13 @@ function prepareContainer(group: Group, parts: PodParts): Container {
   });
 }
 
-/** The peers kubo keeps connections to: none, all, or its share of the bootstrap's connections. */
+/** Returns which peers kubo stays connected to: none, all, or those that the bootstrap method assigns to it. */
 function peeringOf(network: CeramicSection, bootstrap: CeramicPlan["bootstrap"]): string {
   if (bootstrap === undefined) return "none";
   return network.routing === "mesh" ? "all" : "bootstrap";
 }
 
-/** Settings of the bootstrap program, under Keramik's names. */
+/** Returns the environment variables of the bootstrap program, which have the same names as in Keramik. */
 export function bootstrapVariables(bootstrap: CeramicPlan["bootstrap"]): { name: string; value: string }[] {
   if (bootstrap === undefined) return [];
   return [
@@ -107,7 +114,10 @@ export function bootstrapVariables(bootstrap: CeramicPlan["bootstrap"]): { name:
 
 const alive = { httpGet: { path: "/api/v0/node/healthcheck?checkIpfs=false", port: "api" } };
 
-/** Upstream's images differ in what they start by themselves, not in where js-ceramic is. */
+/**
+ * Returns the image with an explicit command. Upstream images have different entrypoints, but js-ceramic is always at
+ * this path.
+ */
 export const namedProgram = (image: string) => ({ image, command: ["/js-ceramic/packages/cli/bin/ceramic.js"] });
 
 function ceramicContainer(group: Group, { network, target, identity }: PodParts): Container {
@@ -131,7 +141,8 @@ function ceramicContainer(group: Group, { network, target, identity }: PodParts)
       periodSeconds: 2,
       timeoutSeconds: 5,
     },
-    startupProbe: { ...alive, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 }, // slow with little CPU
+    // Startup is slow with little CPU.
+    startupProbe: { ...alive, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 },
     livenessProbe: { ...alive, periodSeconds: 30, timeoutSeconds: 30 },
     volumeMounts: [
       { name: "config", mountPath: paths.config, readOnly: true },
@@ -141,7 +152,7 @@ function ceramicContainer(group: Group, { network, target, identity }: PodParts)
   });
 }
 
-/** Beside js-ceramic, started before it and ended after it. */
+/** Returns the IPFS sidecar, which starts before js-ceramic and stops after it. */
 function ipfsContainer(group: Group, { network, target }: PodParts): Container {
   const { ipfs } = group;
   const kubo = ipfs.kind === "go";
@@ -165,7 +176,8 @@ function ipfsContainer(group: Group, { network, target }: PodParts): Container {
     ],
     resources: resourcesOrDefaults(ipfs.resources, defaults.ipfs, network.devMode),
     startupProbe: { tcpSocket: { port: "rpc" }, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 120 },
-    livenessProbe: { tcpSocket: { port: "rpc" }, periodSeconds: 30, timeoutSeconds: 30 }, // js-ceramic tells readiness
+    // The readiness probe of js-ceramic also covers IPFS.
+    livenessProbe: { tcpSocket: { port: "rpc" }, periodSeconds: 30, timeoutSeconds: 30 },
     volumeMounts: [
       ...(kubo ? [{ name: "config", mountPath: paths.config, readOnly: true }] : []),
       { name: "ipfs-data", mountPath: paths.ipfs },
@@ -188,9 +200,10 @@ function rustVariables(network: CeramicSection, rustLog: string): Record<string,
   const { chain } = anchorUrls(network);
   return {
     CERAMIC_ONE_BIND_ADDRESS: `0.0.0.0:${ports.rpc}`,
-    // Without a chain it takes anchors for invalid, or does not start. The newer name is unknown to versions before 0.58.
+    // Without a chain URL, ceramic-one rejects anchors or fails to start. Versions before 0.58 do not support this
+    // variable's newer name.
     ...(chain === undefined ? {} : { CERAMIC_ONE_ETHEREUM_RPC_URLS: chain }),
-    CERAMIC_ONE_EXPERIMENTAL_FEATURES: "true", // versions before 0.50 refuse the next one without it
+    CERAMIC_ONE_EXPERIMENTAL_FEATURES: "true", // Versions before 0.50 require this flag for the next variable.
     CERAMIC_ONE_FLIGHT_SQL_BIND_ADDRESS: `0.0.0.0:${ports.flight}`,
     CERAMIC_ONE_KADEMLIA_PARALLELISM: "1",
     CERAMIC_ONE_KADEMLIA_REPLICATION: "6",
@@ -204,7 +217,7 @@ function rustVariables(network: CeramicSection, rustLog: string): Record<string,
   };
 }
 
-/** ceramic-one's migrations, where they are asked for. */
+/** Returns the init container that runs ceramic-one's migrations, if the group configures a migration command. */
 function migration(group: Group, parts: PodParts): Container[] {
   const { ipfs } = group;
   if (ipfs.kind !== "rust" || ipfs.migrationCommand.length === 0) return [];
@@ -232,15 +245,15 @@ const indexContainer = (group: Group, { network, target, identity }: PodParts): 
     volume: "postgres-data",
   });
 
-/** A database beside its only user, started before it and ended after it. */
+/** Returns a PostgreSQL sidecar, which starts before the main container and stops after it. */
 export const ownDatabase = (parts: Omit<PostgresParts, "database">): Container => ({
   ...postgresContainer({ database: "ceramic", ...parts }),
   restartPolicy: "Always",
 });
 
 /**
- * Requests and limits: what is written, else the defaults, which devMode and the section can leave out; no more is
- * requested by default than a written limit allows. Cores and bytes.
+ * Returns resource requests and limits from values in cores and bytes. Configured values override the defaults, and
+ * `devMode` or `defaults: false` disables the defaults. The default CPU request never exceeds a configured limit.
  */
 export function resourcesOrDefaults(
   written: Partial<CeramicResources>,
@@ -262,6 +275,6 @@ export function resourcesOrDefaults(
   };
 }
 
-/** Variables in the order of their names: users may write theirs in any. */
+/** Returns environment variables sorted by name, so that their order in the experiment file does not affect the pod. */
 const sortedVariables = (environment: Readonly<Record<string, string>>) =>
   variables(environment).sort((a, b) => (a.name < b.name ? -1 : 1));

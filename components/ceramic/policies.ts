@@ -4,14 +4,14 @@ import { addresses, allow, pods, tcp, toDns } from "../kubernetes/network-policy
 import type { Scope } from "./scope.ts";
 import { anchorService, anchorUrls, ports } from "./settings.ts";
 
-/** Labels of the pod that connects the peers. */
+/** Returns the labels that select the bootstrap pod, which connects the peers. */
 export const bootstrapSelector = (instance: string) =>
   selectorOf({ instance, name: "bootstrap", component: "network" });
 
-/** Labels of the pods of the anchor service and of the chain. */
+/** Returns the labels that select the pod of the anchor service or of the blockchain. */
 export const anchorSelector = (instance: string, name: string) => selectorOf({ instance, name, component: "network" });
 
-/** Limits traffic from and to the peers. */
+/** Creates the NetworkPolicies that restrict traffic to and from the peers. */
 export function createPolicies({ name, args, plan, peers, parent }: Scope): void {
   const { experiment, namespace, target, callers } = args;
   const { labels, selector } = peers;
@@ -21,7 +21,8 @@ export function createPolicies({ name, args, plan, peers, parent }: Scope): void
       { from: [pods(selector)], ports: tcp(ports.swarm) },
       { from: callers.map(pods), ports: tcp(ports.api, ports.rpc, ports.ipfsMetrics, ...flight) },
       { from: [pods(bootstrapSelector(experiment.name))], ports: tcp(ports.rpc) },
-      { from: [addresses(target.apiServerCidr)], ports: tcp(ports.api, ports.rpc) }, // service proxy, probes
+      // The API server's service proxy, and health probes.
+      { from: [addresses(target.apiServerCidr)], ports: tcp(ports.api, ports.rpc) },
     ],
     egress: [toDns, { to: [pods(selector)], ports: tcp(ports.swarm) }, ...toAnchors(args)],
   });
@@ -39,10 +40,16 @@ export function createPolicies({ name, args, plan, peers, parent }: Scope): void
   );
 }
 
-/** js-ceramic knows the anchor service of each public network; they are alike in protocol and port. */
+/**
+ * js-ceramic has a built-in anchor service URL for each public network. All of them use the same protocol and port as
+ * this URL.
+ */
 const publicAnchorService = "https://cas.3boxlabs.com";
 
-/** The network's own anchor service and chain, or those it is told of, by port: policies know no names. */
+/**
+ * Returns the egress rules for the anchor service and the blockchain. External services are allowed by port only,
+ * because NetworkPolicies cannot match host names.
+ */
 function toAnchors({ experiment }: Scope["args"]) {
   const { name, network } = experiment;
   if (hasOwnAnchors(network)) {

@@ -3,12 +3,12 @@ import type { Program } from "../kubernetes/program.ts";
 import type { NetworkArgs } from "../network-handle.ts";
 import type { CeramicPlan } from "./ceramic-plan.ts";
 
-/** Inputs that the parts of a Ceramic network share. */
+/** The inputs shared by the functions that build a Ceramic network. */
 export interface Scope {
   readonly name: string;
   readonly args: NetworkArgs<"ceramic">;
   readonly plan: CeramicPlan;
-  /** All peers. */
+  /** The resource builder for the peers of all groups. */
   readonly peers: Program;
   readonly parent: pulumi.Resource;
 }

@@ -13,16 +13,19 @@ export const ports = {
   debug: 9229,
 } as const;
 
-/** Services of a local network's own anchors. */
+/** The Service names and ports of a local network's anchor service and blockchain. */
 export const anchorService = { cas: "cas", casPort: 8081, chain: "ganache", chainPort: 8545 } as const;
 
-/** Folders of data that has to stay. */
+/** The mount paths of the data and configuration volumes. */
 export const paths = { ceramic: "/ceramic-data", ipfs: "/data/ipfs", config: "/config" } as const;
 
-/** Pubsub topic of networks that have none of their own; the same for all peers, or they would not meet. */
+/**
+ * The pubsub topic for networks without a predefined one. All peers must use the same topic to receive each other's
+ * messages.
+ */
 const localTopic = "/ceramic/local-0";
 
-/** Anchor service and chain of a network, if it has any. */
+/** Returns the URLs of the network's anchor service and blockchain, if it has them. */
 export function anchorUrls(network: CeramicSection): { readonly cas?: string; readonly chain?: string } {
   if (hasOwnAnchors(network)) {
     return {
@@ -36,7 +39,7 @@ export function anchorUrls(network: CeramicSection): { readonly cas?: string; re
   };
 }
 
-/** Variables of js-ceramic by their names in Keramik, with what a group says over them. */
+/** Returns the environment variables of js-ceramic, named as in Keramik. The group's `env` overrides them. */
 export function ceramicEnvironment(network: CeramicSection, group: CeramicGroup): Record<string, string> {
   const { cas, chain } = anchorUrls(network);
   return {
@@ -46,7 +49,7 @@ export function ceramicEnvironment(network: CeramicSection, group: CeramicGroup)
     CERAMIC_LOG_LEVEL: "2",
     CERAMIC_NETWORK: network.networkType,
     ...(isPublic(network) ? {} : { CERAMIC_NETWORK_TOPIC: localTopic }),
-    CERAMIC_PUBSUB_QPS_LIMIT: "500", // of its default, 10, most queries of a loaded peer wait
+    CERAMIC_PUBSUB_QPS_LIMIT: "500", // With the default of 10, most queries are throttled under load.
     CERAMIC_SQLITE_PATH: `${paths.ceramic}/ceramic.db`,
     CERAMIC_STATE_STORE_PATH: `${paths.ceramic}/statestore`,
     ETH_RPC_URL: chain ?? "",
@@ -56,7 +59,10 @@ export function ceramicEnvironment(network: CeramicSection, group: CeramicGroup)
   };
 }
 
-/** js-ceramic's configuration but for the peer's own key, from its variables. The pod fills in the database's password. */
+/**
+ * Builds js-ceramic's configuration from its environment variables. The pod adds the peer's key and the database
+ * password.
+ */
 export function daemonConfig(network: CeramicSection, group: CeramicGroup, adminDid: string): unknown {
   const environment = ceramicEnvironment(network, group);
   const of = (name: string): string => environment[name] ?? "";
@@ -98,7 +104,7 @@ export function daemonConfig(network: CeramicSection, group: CeramicGroup, admin
   };
 }
 
-/** kubo's configuration but for the peer's own key and whom it keeps connections to. */
+/** Builds kubo's configuration. The pod adds the peer's key and the list of peers to stay connected to. */
 export function kuboConfig(network: CeramicSection, group: CeramicGroup): unknown {
   const dht = network.routing === "dht";
   let config: Record<string, unknown> = {
@@ -139,7 +145,10 @@ export function kuboConfig(network: CeramicSection, group: CeramicGroup): unknow
   return config;
 }
 
-/** kubo's own defaults for its block store, written out because a repository is made from this file. */
+/**
+ * kubo's default datastore settings. They must be explicit because the repository is initialized from this
+ * configuration file.
+ */
 const blockStore = {
   type: "mount",
   mounts: [
@@ -158,7 +167,7 @@ const blockStore = {
   ],
 };
 
-/** The same fields with another value at a path. */
+/** Returns a copy of `fields` with `value` set at the given path. */
 function withValue(fields: unknown, [key = "", ...rest]: readonly string[], value: unknown): Record<string, unknown> {
   const known = typeof fields === "object" && !Array.isArray(fields) ? (fields as Record<string, unknown>) : {};
   return { ...known, [key]: rest.length === 0 ? value : withValue(known?.[key], rest, value) };

@@ -14,10 +14,10 @@ import { commonVariables, setupInputs } from "./setup-plan.ts";
 
 export type Section = ExperimentOf<"custom">["network"];
 
-/** The group that answers operations. */
+/** The name of the main group, whose pods serve the workload's operations. */
 export const memberGroup = "member";
 
-/** A group of pods that are alike: a StatefulSet and its Service. */
+/** A group of identical pods, deployed as one StatefulSet and its Service. */
 export interface GroupPlan extends Omit<PodSection, "volume" | "ports" | keyof PodTexts>, PodTexts {
   /** TCP ports by name. */
   readonly ports: Readonly<Record<string, number>>;
@@ -27,7 +27,7 @@ export interface GroupPlan extends Omit<PodSection, "volume" | "ports" | keyof P
   readonly set: string;
   readonly replicas: number;
   readonly image: string;
-  /** Name of its pods' hosts after the pods' own. */
+  /** The DNS suffix of the group's pods. Each pod's host name is `<pod>.<domain>`. */
   readonly domain: string;
   readonly pods: readonly PlannedPod[];
   readonly volume: { readonly path: string; readonly size: string } | undefined;
@@ -35,7 +35,7 @@ export interface GroupPlan extends Omit<PodSection, "volume" | "ports" | keyof P
 
 const setOf = (group: string): string => (group === memberGroup ? memberGroup : `${memberGroup}-${group}`);
 
-/** The sections of all groups by name, that of the one that answers operations first. */
+/** Returns the name and configuration of every group, starting with the member group. */
 const sectionsOf = (network: Section) =>
   [
     [memberGroup, { ...network, replicas: podCount(network) }],
@@ -52,7 +52,10 @@ const podListsOf = ([members, ...others]: readonly Pick<GroupPlan, "group" | "po
 export const referenceOf = (image: Section["image"], images: (name: string) => string): string =>
   typeof image === "string" ? image : images(madeImage(image));
 
-/** Plans the groups of a network, the one that answers operations first; texts have their values. */
+/**
+ * Plans the groups of a network, starting with the member group. Placeholders in commands, arguments and variables are
+ * expanded.
+ */
 export function planGroups(network: Section, namespace: string, images: (name: string) => string): GroupPlan[] {
   const places = sectionsOf(network).map(([group, section]) => {
     const set = setOf(group);
@@ -82,7 +85,7 @@ export type SetupPlan = NonNullable<ReturnType<typeof planSetup>>;
 /** Plans the setup command, if the network has one. `inputs` is the JSON text that is recorded with the result. */
 export function planSetup(network: Section, namespace: string) {
   if (network.setup === undefined) return undefined;
-  const groups = planGroups(network, namespace, String); // the result does not depend on the images
+  const groups = planGroups(network, namespace, String); // The setup result does not depend on the images.
   const [members] = groups as [GroupPlan];
   const command = network.setup.command.map((text) =>
     compileTemplate(text, setupLanguage)(podListsOf(groups, network)),
@@ -104,7 +107,7 @@ export function planSetup(network: Section, namespace: string) {
   return { ...network.setup, command, env: { ...given, ...env }, inputs, members, twins };
 }
 
-/** The members of the group that answers operations. */
+/** Returns the endpoints of the member group's pods. */
 export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: Section): Endpoint[] =>
   pods.map(({ name: pod, host }, ordinal) => ({
     group,
@@ -114,7 +117,10 @@ export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: Section)
     url: `http://${host}:${portOf(ports, undefined)}`,
   }));
 
-/** The volumes of all groups; which settings their data was made with only the user knows. */
+/**
+ * Returns the volumes of all groups. `madeWith` is empty because Orrery cannot know which settings a custom network's
+ * data depends on.
+ */
 export const customData = (network: Section, namespace: string): StoredData => ({
   madeWith: {},
   setup: planSetup(network, namespace)?.inputs,
@@ -126,6 +132,6 @@ export const customData = (network: Section, namespace: string): StoredData => (
   }),
 });
 
-/** True where a program runs as root, which the restricted Pod Security Standard forbids. */
+/** Returns true if any group runs as root, which the restricted Pod Security Standard forbids. */
 export const runsAsRoot = (network: Section): boolean =>
   sectionsOf(network).some(([, { runAsUser }]) => runAsUser === 0);

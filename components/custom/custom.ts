@@ -32,10 +32,11 @@ import { textsName, textVariables, withoutLongTexts } from "./long-texts.ts";
 import { createSetup, type GroupPod, ordinalVariable, startedName, withStart } from "./setup.ts";
 
 /**
- * Members that run an image of the user's, as the experiment describes them, and the groups of pods beside them.
+ * A network whose members run a user-supplied image, with optional groups of supporting pods.
  *
- * It creates: a NetworkPolicy and, for each group, a StatefulSet, its headless Service, a PodDisruptionBudget and a ConfigMap
- * if it has files; with `setup`, a Job that runs it. Cost: per pod the CPU, memory and volume of the experiment's `network` section.
+ * It creates a NetworkPolicy and, for each group, a StatefulSet, a headless Service, a PodDisruptionBudget, and a
+ * ConfigMap if the group has files. With `setup`, it also creates a Job that runs the setup command.
+ * Cost per pod: the CPU, memory and storage in the experiment's `network` section.
  */
 export class CustomNetwork extends pulumi.ComponentResource {
   readonly handle: NetworkHandle;
@@ -100,13 +101,19 @@ export class CustomNetwork extends pulumi.ComponentResource {
   }
 }
 
-/** Names of the copies of Secrets that pods of any version read, by the paths of the Secrets. */
+/**
+ * Maps the path of each Secret that any version of the pods reads to the name of its copy in the experiment's
+ * namespace.
+ */
 function secretCopies(experiment: ExperimentOf<"custom">): ReadonlyMap<string, string> {
   const needed = versionsOf(experiment).flatMap((section) => secretsOf([section, ...Object.values(section.groups)]));
   return new Map([...new Set(needed.map(({ path }) => path))].map((path, index) => [path, `secret-${index}`]));
 }
 
-/** The members' program with another `network` section; nothing of the one before it stays. */
+/**
+ * Returns the container patch that upgrades a member to another `network` section. It replaces the image, command,
+ * arguments and environment completely.
+ */
 export function customProgram(
   experiment: ExperimentOf<"custom">,
   network: Section,
@@ -118,7 +125,7 @@ export function customProgram(
   return { image, command, args, env: [{ $patch: "replace" }, ...environmentOf(members, secretCopies(experiment))] };
 }
 
-/** The pods of a group as Prometheus finds them, if they have metrics. */
+/** Returns the Prometheus scrape target of a group, or an empty list if the group exposes no metrics. */
 function scrapeTargetOf(network: Program, { group, set, ports, metrics }: GroupPlan): ScrapeTarget[] {
   if (metrics === undefined) return [];
   const { port: portName = Object.keys(ports)[0] ?? "", path } = metrics;
@@ -128,7 +135,7 @@ function scrapeTargetOf(network: Program, { group, set, ports, metrics }: GroupP
 
 const ofGroup = (group: string) => ({ "orrery.dev/group": group });
 
-/** Names of the Secrets' copies by their paths. */
+/** Maps the path of each user Secret to the name of its copy. */
 type Secrets = ReadonlyMap<string, pulumi.Input<string>>;
 
 const mountedFiles = ({ files }: GroupPlan): MountedFile[] =>
@@ -140,7 +147,11 @@ function createFiles(network: Program, group: GroupPlan): k8s.core.v1.ConfigMap 
   return mounted.length === 0 ? undefined : network.only(ofGroup(group.group)).files(name, name, contentOf(mounted));
 }
 
-/** @param configMap Name of the ConfigMap with the group's files, if it has any */
+/**
+ * Returns the security context, volumes and main container of a group's pod.
+ *
+ * @param configMap The name of the ConfigMap with the group's files, if it has any
+ */
 function groupPod(group: GroupPlan, env: Environment, configMap: pulumi.Input<string>): GroupPod {
   const { runAsUser } = group;
   const mounted = mountedFiles(group);
@@ -176,7 +187,7 @@ function createGroup(
       replicas: group.replicas,
       volumes: volume === undefined ? [] : [{ name: dataVolume, size: volume.size, storageClass: target.storageClass }],
       pod: memberPodOf(pod, target),
-      // Pods that run do not see new files.
+      // Running pods do not see updated files, so this hash restarts them when a file changes.
       ...(Object.keys(files).length > 0 && { annotations: { "orrery.dev/configuration": shortHash(files, 12) } }),
     },
     opts,
@@ -185,7 +196,7 @@ function createGroup(
   return members;
 }
 
-/** A file of a group's pods, and its key in their ConfigMap. */
+/** A file that is mounted into a group's pods, and its key in their ConfigMap. */
 interface MountedFile {
   readonly path: string;
   readonly key: string;
@@ -202,7 +213,10 @@ function contentOf(files: readonly MountedFile[]) {
   return { data: Object.fromEntries(texts), ...(others.size > 0 && { binaryData: Object.fromEntries(others) }) };
 }
 
-/** Programs among the files can be started; absent where there are none. */
+/**
+ * Returns the ConfigMap volume `items` that give executable files mode 0555, or an empty object if no file is
+ * executable.
+ */
 function modesOf(files: readonly MountedFile[]) {
   if (!files.some(({ content }) => isProgram(content))) return {};
   return { items: files.map(({ key, content }) => ({ key, path: key, ...(isProgram(content) && { mode: 0o555 }) })) };

@@ -1,18 +1,22 @@
 import { shortHash } from "../kubernetes/short-hash.ts";
 import type { GroupPlan } from "./custom-plan.ts";
 
-/** The ConfigMap with the long texts of all groups and versions. */
+/** The name of the ConfigMap that holds the long argument and variable values of all groups and versions. */
 export const textsName = "member-texts";
 
-/** The hosts of about 150 members. A shorter text stays in the pod, where `kubectl describe` shows it. */
+/**
+ * The minimum length of a string that is moved to the ConfigMap, about 150 host names. Shorter strings stay in the pod
+ * spec, where `kubectl describe` shows them.
+ */
 const longText = 8_192;
 
 /**
- * Moves long texts, such as the list of all members, out of a group's command, arguments and variables. Every pod object would otherwise
- * contain them, so the API server would store and send an amount that grows with the square of the members. The kubelet puts each text
- * back through a variable, and the program receives the same arguments.
+ * Moves long strings, such as the list of all members, out of a group's command, arguments and variables. Otherwise
+ * every pod object would contain them, and the API server's storage and traffic would grow quadratically with the
+ * number of members. The kubelet substitutes each string back from a variable, so the program receives the same
+ * arguments.
  *
- * @returns the group with references, and the texts by the names of their variables
+ * @returns the group with variable references in place of the strings, and the strings by variable name
  */
 export function withoutLongTexts(group: GroupPlan): GroupPlan & { readonly texts: Readonly<Record<string, string>> } {
   const texts: Record<string, string> = {};
@@ -37,6 +41,6 @@ export function withoutLongTexts(group: GroupPlan): GroupPlan & { readonly texts
   };
 }
 
-/** Returns the variables that hold the texts. They must precede the variables that refer to them. */
+/** Returns the environment variables that hold the long strings. They must precede the variables that refer to them. */
 export const textVariables = (texts: Readonly<Record<string, string>>) =>
   Object.keys(texts).map((name) => ({ name, valueFrom: { configMapKeyRef: { name: textsName, key: name } } }));

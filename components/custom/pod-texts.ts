@@ -3,10 +3,10 @@ import { compileTemplate, type Variables } from "../../schema/expressions/templa
 import { type PodSection, podLanguage, podVariables } from "../../schema/systems/custom-pods.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 
-/** Linux starts no program with a longer argument or variable. */
+/** The Linux limit on the size of a single argument or environment variable. */
 const mostArgumentBytes = 128 * 1024;
 
-/** A pod, as the texts of an experiment refer to it. */
+/** The properties of a pod that placeholders in an experiment can refer to. */
 export interface PlannedPod {
   readonly name: string;
   readonly host: string;
@@ -18,17 +18,18 @@ export interface PodTexts extends Pick<PodSection, "command" | "args"> {
   readonly env: Readonly<Record<string, Exclude<PodSection["env"][string], null>>>;
 }
 
-/** The text of all pods, or one text for each pod. */
+/** An expanded value: one string for all pods, or an array with one string per pod. */
 type Filled = string | readonly string[];
 
 /** An escaped `$`, or a reference to a variable, which the kubelet expands. */
 const kubeletSyntax = /(\$\$|\$\([^)]*\))/;
 
 /**
- * Replaces the placeholders in a group's texts. All pods of a StatefulSet have one template, and the kubelet only inserts variables.
- * If an expression uses the pod's own name, host or ordinal, a shell script therefore selects the pod's texts and starts the command.
+ * Expands the placeholders in a group's command, arguments and variables. All pods of a StatefulSet share one template,
+ * and the kubelet can only substitute variables. If an expression uses the pod's name, host or ordinal, a generated
+ * shell script therefore selects the values for each pod and starts the command.
  *
- * @param owner The path of the section, for errors
+ * @param owner The path of the section, for error messages
  * @param lists The pods of all groups
  * @throws ConfigError if an expression cannot be evaluated, or if the result cannot be passed to the program
  */
@@ -81,7 +82,7 @@ export function fillPodTexts(
   return { command: ["sh", "-c", script.replaceAll("$", () => "$$")], args: undefined, env };
 }
 
-/** Evaluates a text once, or for each pod if it uses the pod's own variables. */
+/** Evaluates a template once, or once per pod if it uses the pod's name, host or ordinal. */
 function evaluate(text: string, path: string, pods: readonly PlannedPod[], lists: Variables): Filled {
   const template = compileTemplate(text, podLanguage);
   let isOwn = false;
@@ -116,7 +117,7 @@ function requireShort(filled: string, text: string, path: string): string {
 const referencesOf = (text: string): string[] =>
   text.split(kubeletSyntax).flatMap((part) => /^\$\((.*)\)$/.exec(part)?.[1] ?? []);
 
-/** Returns a script that sets the variables and words of its pod, and replaces itself with the command. */
+/** Returns a shell script that sets the variables and arguments for the current pod and then `exec`s the command. */
 function startScript(
   pods: readonly PlannedPod[],
   env: ReadonlyMap<string, readonly string[]>,
@@ -136,7 +137,7 @@ function startScript(
   return [`case $${podVariables.ordinal} in`, ...branches, unplanned, "esac", `exec ${command.join(" ")}`].join("\n");
 }
 
-/** Quotes a text for the shell, which then expands `$$` and references to these variables as the kubelet would. */
+/** Quotes a string for the shell so that `$$` and references to `variables` expand as they would in the kubelet. */
 function shellWord(text: string, variables: ReadonlySet<string>): string {
   const parts = text.split(kubeletSyntax).flatMap((part) => {
     const [name = ""] = referencesOf(part);

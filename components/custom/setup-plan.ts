@@ -4,7 +4,7 @@ import { shortHash } from "../kubernetes/short-hash.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** The setup command and what it can read, with all placeholders replaced. */
+/** The setup command and the files and variables that it can read, with all placeholders expanded. */
 interface Setup {
   readonly command: readonly string[];
   readonly files: Values;
@@ -22,7 +22,10 @@ export const commonVariables = <Value>(env: Readonly<Record<string, Value>>): Re
 
 const escaped = (word: string): string => word.replaceAll(/\W/g, "\\$&");
 
-/** Matches a file's path, its name without another folder, one of its folders, or an import of the file as a module. */
+/**
+ * Returns a pattern that matches references to a file: its path, its bare name, one of its parent folders, or an import
+ * of it as a module.
+ */
 function mentionOf(path: string): RegExp {
   const { dir, base, name } = posix.parse(path);
   const folders = dir.split("/").map((_, index, all) => all.slice(0, index + 1).join("/"));
@@ -31,8 +34,9 @@ function mentionOf(path: string): RegExp {
 }
 
 /**
- * Lists the fields that the result of setup depends on, each with its value or a hash. Files and variables count only if the
- * command names them, directly or through another one that counts. The members' own configuration can therefore change.
+ * Lists the fields that the setup result depends on, each with its value or a hash. A file or variable is included only
+ * if the command refers to it, directly or through another included one. Configuration that only the members read can
+ * therefore change.
  */
 export function setupInputs({ command, files, env, replicas }: Setup): Record<string, string> {
   const inputs = new Map([["network.replicas", String(replicas)]]);

@@ -19,7 +19,7 @@ import { type GroupPlan, referenceOf, type SetupPlan } from "./custom-plan.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 
-/** A group's pod with only the user's container. */
+/** A partial pod spec for a group, with only the user's container. */
 export interface GroupPod {
   readonly securityContext: k8s.types.input.core.v1.PodSecurityContext;
   readonly volumes: k8s.types.input.core.v1.Volume[];
@@ -29,13 +29,13 @@ export interface GroupPod {
   readonly initContainers?: Container[];
 }
 
-/** The ConfigMap that is created when all pods have been ready for the first time. */
+/** The name of the ConfigMap that is created once all pods have become ready for the first time. */
 export const startedName = "members-started";
 
 const result = { volume: { name: "setup", emptyDir: {} }, mount: { name: "setup", mountPath: setupPath } };
 const paths = { archive: "/run/orrery/archive", started: "/run/orrery/started" };
 
-/** These containers run briefly, so they reserve little capacity. */
+/** Returns the resources of a short-lived container: minimal requests, and the given limits in cores and bytes. */
 const briefly = (cpu: number, memory: number) => ({
   requests: { cpu: "10m", memory: "8Mi" },
   limits: { cpu: String(Math.ceil(cpu)), memory: `${Math.ceil(memory / 2 ** 20)}Mi` },
@@ -109,13 +109,13 @@ export function createSetup(
         command,
         resources: briefly(cpuLimitOf(members), Math.max(members.memory, 256 * 2 ** 20)),
         volumeMounts: [...container.volumeMounts, result.mount],
-        terminationMessagePolicy: "FallbackToLogsOnError", // plain `pulumi up` prints this message
+        terminationMessagePolicy: "FallbackToLogsOnError", // A plain `pulumi up` prints the termination message.
       },
     ],
     containers: [
       containerOf({
         ...step("store", { namespace: namespace.name, members: members.replicas, inputs, twins }, target),
-        // Only this container has the token, not the user's command.
+        // Only this container mounts the ServiceAccount token. The user's command cannot read it.
         volumeMounts: readOnly({ setup: setupPath, token: "/var/run/secrets/kubernetes.io/serviceaccount" }),
       }),
     ],
@@ -123,13 +123,14 @@ export function createSetup(
   const job = new k8s.batch.v1.Job(
     name,
     {
-      metadata: { ...metadata, annotations: { "pulumi.com/replaceUnready": "true" } }, // the next update retries a failure
+      // The next update replaces a failed Job.
+      metadata: { ...metadata, annotations: { "pulumi.com/replaceUnready": "true" } },
       spec: { backoffLimit: 0, template: { metadata: { labels: program.labels }, spec } },
     },
     {
       parent,
       dependsOn: [binding, policy, ...needs],
-      // A new image or another change that is allowed must not run the command again.
+      // A permitted change, such as a new image, must not run the setup command again.
       ...(deployed?.configMaps[setupRecordName] !== undefined && { ignoreChanges: ["spec"] }),
     },
   );

@@ -6,16 +6,18 @@ import type { StoredData } from "../kubernetes/stored-data.ts";
 export type DhtSection = ExperimentOf<"dht">["network"];
 
 export const ports = { http: 7070, peer: 4001 } as const;
-/** Headless Service of all members, whichever fleet they are of. */
+/** The name of the headless Service for the members of all fleets. */
 export const service = "dht";
-/** The StatefulSets beside the fleets, and their Services. */
+/** The StatefulSet and Service names of the bootstrap node and the database. */
 export const bootstrap = "dht-bootstrap";
 export const database = "dht-database";
 
-/** Name of a fleet's StatefulSet; no fleet can have the name of the others. */
+/**
+ * Returns the name of a fleet's StatefulSet. The prefix prevents collisions with the bootstrap node and the database.
+ */
 export const fleetSet = (name: string): string => `dht-fleet-${name}`;
 
-/** Members of all fleets, numbered through. */
+/** Returns the members of all fleets, numbered consecutively across fleets. */
 export function membersOf({ fleets }: DhtSection, namespace: string): Endpoint[] {
   const pods = fleets.flatMap(({ name, count, client }) =>
     Array.from({ length: count }, (_, index) => ({ pod: `${fleetSet(name)}-${index}`, fleet: name, client })),

@@ -31,17 +31,17 @@ type Fleet = NetworkArgs<"dht">["experiment"]["network"]["fleets"][number];
 
 const keyPath = "/run/orrery/identity";
 const mebi = 2 ** 20;
-/** Members on js-libp2p take 140 MB. */
+/** The minimum memory for js-libp2p members, which use about 140 MB. */
 const leastJsMemory = 192 * mebi;
 
 /**
- * A Kademlia DHT over libp2p: fleets of members in one network, the node they meet at first, and a database in which
- * members and measurements are written down.
+ * A Kademlia DHT over libp2p: fleets of members in one network, a bootstrap node, and a database that records the
+ * members and the measurements.
  *
- * It creates: a StatefulSet for each fleet, one for the bootstrap node and one for PostgreSQL with a volume, their
- * headless Services, a PodDisruptionBudget for each fleet, the identity Secret, a Secret with the database's address for
- * drivers, and NetworkPolicies.
- * Cost: per member the CPU and memory of the experiment's `network` section; 0.1 cores and 256 MiB for the database.
+ * It creates a StatefulSet for each fleet, for the bootstrap node and for PostgreSQL (with a volume), their headless
+ * Services, a PodDisruptionBudget for each fleet, the identity Secret, a Secret with the database URL for drivers, and
+ * NetworkPolicies.
+ * Cost: per member, the CPU and memory in the experiment's `network` section; 0.1 cores and 256 MiB for the database.
  *
  * ```ts
  * const network = new DhtNetwork("network", {experiment, target, namespace, rootSecret, callers: [driverLabels],
@@ -92,7 +92,8 @@ export class DhtNetwork extends pulumi.ComponentResource {
         ingress: [
           { from: peers, ports: tcp(ports.peer) },
           { from: callers.map(pods), ports: tcp(ports.http) },
-          { from: [addresses(target.apiServerCidr)], ports: tcp(ports.http) }, // service proxy, probes
+          // The API server's service proxy, and health probes.
+          { from: [addresses(target.apiServerCidr)], ports: tcp(ports.http) },
         ],
         egress: [
           toDns,
@@ -125,11 +126,11 @@ interface MemberParts {
   readonly args: NetworkArgs<"dht">;
   readonly identity: k8s.core.v1.Secret;
   readonly credentials: k8s.core.v1.Secret;
-  /** Name of the database's host. */
+  /** The host name of the database. */
   readonly host: string;
 }
 
-/** A member of a fleet or, without one, the node that all others meet at first. */
+/** Returns the pod spec of a fleet member, or of the bootstrap node if `fleet` is undefined. */
 function memberPod(
   { args, identity, credentials, host }: MemberParts,
   fleet: Fleet | undefined,
@@ -145,7 +146,7 @@ function memberPod(
     env: [
       podNameVariable("DHT_POD_NAME"),
       { name: "DHT_POD_IP", valueFrom: { fieldRef: { fieldPath: "status.podIP" } } },
-      nodeNameVariable("AWS_REGION"), // the nearest to a region that a pod is told
+      nodeNameVariable("AWS_REGION"), // Pods cannot read their region, so the node name serves as one.
       ...variables({
         DHT_GROUP_KEY_FILE: `${keyPath}/group-key`,
         DHT_PROTOCOL_PREFIX: `/orrery/${experiment.name}`,

@@ -1,22 +1,24 @@
 import type { CustomResourceOptions } from "@pulumi/pulumi";
 
 /**
- * Annotation of objects that are not waited for: the pods behind a Service are, and one wait is enough. Pulumi may also
- * store a Service as it was before its update, and then show a change that is none.
+ * The annotation that stops Pulumi from waiting for an object. Waiting for a Service is redundant because Pulumi
+ * already waits for its pods. It can also make Pulumi store the Service's state from before the update and later report
+ * a spurious diff.
  */
 export const notAwaited = { "pulumi.com/skipAwait": "true" } as const;
 
 /**
- * Annotation of StatefulSets: their update is over when every pod is the new one and ready. Pulumi's own rule for them can
- * end before Kubernetes has seen the update: a plugin older than 4.26 reads the status of the pods before.
+ * The annotation that makes Pulumi wait until every pod of a StatefulSet is updated and ready. Pulumi's built-in check
+ * can finish before Kubernetes has processed the update, because plugin versions before 4.26 read the status of the old
+ * pods.
  */
 export const awaitedRollout = {
   "pulumi.com/waitFor": "jsonpath={$[?@.readyReplicas == $.spec.replicas && @.updatedReplicas == $.spec.replicas]}",
 } as const;
 
 /**
- * Options of a Deployment whose only pod is stopped before the next one starts: a change makes a new Deployment. Pulumi
- * may take an updated one for ready while the old pod still runs.
+ * Resource options that replace a single-pod `Recreate` Deployment on every change. After an in-place update, Pulumi
+ * may consider the Deployment ready while the old pod is still running.
  */
 export const replacedOnChange = {
   replaceOnChanges: ["spec"],

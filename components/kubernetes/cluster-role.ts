@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-/** Gives a ServiceAccount a right in the whole cluster: a ClusterRole and its ClusterRoleBinding. */
+/** Grants a ServiceAccount a cluster-wide permission by creating a ClusterRole and a ClusterRoleBinding. */
 export function grantInCluster(
   name: string,
   metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> },

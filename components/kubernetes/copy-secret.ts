@@ -2,10 +2,10 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 /**
- * Copies a Secret of the user's into the namespace of the experiment: pods read none of another.
+ * Copies a user's Secret into the experiment's namespace, because pods cannot read Secrets from other namespaces.
  *
- * @param name Prefix of the resources' names
- * @param metadata The copy's
+ * @param name The prefix of the Pulumi resource names
+ * @param metadata The metadata of the copy
  */
 export function copySecret(
   path: string,

@@ -1,42 +1,45 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 
-/** A claim of a volume, or a template for such. */
+/** A PersistentVolumeClaim or a volume claim template. */
 export interface Claim {
   readonly name: string;
-  /** Kubernetes quantity. */
+  /** The requested size, as a Kubernetes quantity. */
   readonly storage: string;
-  /** Absent means the cluster's default. */
+  /** Undefined means the cluster's default StorageClass. */
   readonly storageClass: string | undefined;
-  /** Its stack only patches it: the claim stays when the stack forgets it. */
+  /** True if the stack only patches the claim, so removing it from the stack does not delete it. */
   readonly isPatched: boolean;
 }
 
-/** A StatefulSet as it is deployed. */
+/** The state of a deployed StatefulSet. */
 export interface DeployedSet {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly templates: readonly Claim[];
-  /** Variables of all its containers that have a plain value. */
+  /** The environment variables of all its containers, except those that use `valueFrom`. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Its volumes go when it goes. */
+  /** True if deleting the StatefulSet also deletes its volumes. */
   readonly deletesVolumes: boolean;
 }
 
-/** The objects of an experiment that its data depends on, as an earlier deployment left them. */
+/** The objects from an earlier deployment that describe an experiment's stored data. */
 export interface Deployed {
   readonly sets: readonly DeployedSet[];
   readonly claims: readonly Claim[];
-  /** Data of the ConfigMaps by their names. */
+  /** The data of each ConfigMap, by name. */
   readonly configMaps: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /**
-   * The StatefulSets are in the way of larger volumes: an update deletes them before, a preview does not. The API server
-   * tries each change of a preview, and refuses templates of another size.
+   * True if claim templates must keep their deployed size, as in a preview. An update deletes the StatefulSets before
+   * it grows their volumes, but a preview does not, and the API server's dry run rejects a resized template.
    */
   readonly keepsSizes?: boolean;
 }
 
-/** Annotation by which Pulumi changes a field that others have set; a claim has it where the stack did not make it. */
+/**
+ * The annotation that lets Pulumi overwrite fields that another manager has set. On a claim, it shows that the stack
+ * does not own the claim.
+ */
 export const patched = "pulumi.com/patchForce";
 
 export const nothingDeployed: Deployed = { sets: [], claims: [], configMaps: {} };
@@ -87,7 +90,7 @@ const setSchema = z
 
 const configMapSchema = z.object({ metadata: metadataSchema, data: wordsSchema });
 
-/** Picks what data depends on from Kubernetes objects of any kind. */
+/** Extracts the StatefulSets, claims and ConfigMaps from a list of Kubernetes objects of any kind. */
 export function deployedOf(objects: readonly unknown[]): Deployed {
   const ofKind = <Schema extends z.ZodType>(kind: string, schema: Schema): z.output<Schema>[] =>
     objects
@@ -103,15 +106,15 @@ export function deployedOf(objects: readonly unknown[]): Deployed {
 }
 
 /**
- * The template by which the members of a StatefulSet have their volumes: the one of that name or, as names were once others,
- * the only one. Where the set itself is gone, its members' claims still tell.
+ * Finds a deployed StatefulSet's claim template by name. Falls back to the only template, because earlier versions used
+ * different names. If the StatefulSet no longer exists, the templates are inferred from its members' claims.
  */
 export function templateOf({ sets, claims }: Deployed, set: string, name: string): Claim | undefined {
   const templates = sets.find((one) => one.name === set)?.templates ?? templatesIn(claims, set);
   return templates.find((template) => template.name === name) ?? (templates.length === 1 ? templates[0] : undefined);
 }
 
-/** Claims of members are named `<template>-<set>-<ordinal>`. */
+/** Infers a StatefulSet's templates from its claims, which are named `<template>-<set>-<ordinal>`. */
 function templatesIn(claims: readonly Claim[], set: string): Claim[] {
   const found = claims.flatMap((claim) => {
     const [, name] = /^(.+)-\d+$/.exec(claim.name) ?? [];
@@ -121,10 +124,10 @@ function templatesIn(claims: readonly Claim[], set: string): Claim[] {
 }
 
 /**
- * Has StatefulSets keep the claim templates that they were deployed with, all but the size. Kubernetes never changes
- * templates, so Pulumi would replace the set, and its members would begin with empty volumes where a name is another.
+ * Makes StatefulSets keep their deployed claim templates, except for the size. Templates are immutable, so Pulumi would
+ * otherwise replace the StatefulSet, and a renamed template would give the members empty volumes.
  *
- * @returns for `transformations` of the component's options
+ * @returns a transformation for the component's `transformations` option
  */
 export function keptTemplates(deployed: Deployed): pulumi.ResourceTransformation {
   return ({ type, props, opts }) => {
@@ -166,7 +169,7 @@ interface Mounting {
   readonly volumeMounts?: readonly { readonly name: string }[];
 }
 
-/** A container that mounts volumes by other names. */
+/** Returns the container with its volume mounts renamed according to `names`. */
 function renamed(container: Mounting, names: ReadonlyMap<string, string>): Mounting {
   const { volumeMounts } = container;
   if (volumeMounts === undefined) return container;

@@ -2,7 +2,9 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { expiryAnnotation } from "./labels.ts";
 
-/** A namespace and its name: plain, for DNS names, and as an output that is known once the namespace exists. */
+/**
+ * A namespace and its name. `name` is a plain string for DNS names, and `created` resolves once the namespace exists.
+ */
 export interface NamespaceHandle {
   readonly name: string;
   readonly created: pulumi.Output<string>;
@@ -11,13 +13,13 @@ export interface NamespaceHandle {
 
 export type SecurityLevel = "restricted" | "baseline" | "privileged";
 
-/** Labels by which a namespace's pods must meet one of the Pod Security Standards. */
+/** Returns the namespace labels that enforce a Pod Security Standard. */
 export const securityLabels = (level: SecurityLevel) => ({
   "pod-security.kubernetes.io/enforce": level,
   "pod-security.kubernetes.io/enforce-version": "latest",
 });
 
-/** A namespace whose pods must meet one of the Pod Security Standards. */
+/** Creates a namespace that enforces a Pod Security Standard. */
 export function securedNamespace(
   resourceName: string,
   name: string,
@@ -33,9 +35,9 @@ export function securedNamespace(
 }
 
 /**
- * Notes in every namespace of a component until when it is needed, for `orrery gc`.
+ * Annotates every namespace of a component with its expiry time, which `orrery gc` reads.
  *
- * @returns for `transformations` of the component's options
+ * @returns transformations for the component's `transformations` option
  */
 export function expiring(time: string | undefined): pulumi.ResourceTransformation[] {
   const note: pulumi.ResourceTransformation = ({ type, props, opts }) => {

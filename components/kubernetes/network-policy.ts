@@ -9,13 +9,15 @@ type EgressRule = k8s.types.input.networking.v1.NetworkPolicyEgressRule;
 export interface PodTraffic {
   readonly namespace: pulumi.Input<string>;
   readonly labels: Record<string, string>;
-  /** Pods the policy is for. */
+  /** The labels of the pods that the policy applies to. */
   readonly selector: Record<string, string>;
   readonly ingress: readonly Rule[];
   readonly egress: readonly EgressRule[];
 }
 
-/** Name lookups, wherever the cluster's DNS runs: as pods, or on the node. */
+/**
+ * The egress rule for DNS lookups. It names no destination, because the cluster's DNS may run in pods or on the node.
+ */
 export const toDns: EgressRule = {
   ports: [
     { protocol: "UDP", port: 53 },
@@ -23,31 +25,31 @@ export const toDns: EgressRule = {
   ],
 };
 
-/** Peers by label in the same namespace. */
+/** Returns a NetworkPolicy peer that selects pods by label in the same namespace. */
 export const pods = (selector: Readonly<Record<string, string>>) => ({ podSelector: { matchLabels: selector } });
 
-/** Peers by label in another namespace. */
+/** Returns a NetworkPolicy peer that selects pods by label in another namespace. */
 export const podsOf = (namespace: string, selector: Readonly<Record<string, string>>) => ({
   namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
   podSelector: { matchLabels: selector },
 });
 
-/** Addresses, such as the API server's. */
+/** Returns a NetworkPolicy peer that matches an IP range, such as the API server's. */
 export const addresses = (cidr: string) => ({ ipBlock: { cidr } });
 
-/** TCP ports of a rule. */
+/** Returns TCP port entries for a NetworkPolicy rule. */
 export const tcp = (...ports: readonly number[]) => ports.map((port) => ({ protocol: "TCP", port }));
 
-/** UDP ports of a rule. */
+/** Returns UDP port entries for a NetworkPolicy rule. */
 export const udp = (...ports: readonly number[]) => ports.map((port) => ({ protocol: "UDP", port }));
 
-/** Requests to the API server, through its Service or directly. */
+/** Returns the egress rules for reaching the API server, directly or through its Service. */
 export const toApiServer = ({ apiServerCidr, apiServerPort = 443, serviceCidr }: ClusterTarget): EgressRule[] => [
   { to: [addresses(apiServerCidr)], ports: tcp(...new Set([443, 6443, apiServerPort])) },
   { to: [addresses(serviceCidr)], ports: tcp(443) },
 ];
 
-/** Nothing in, nothing out, for every pod of the namespace that no other policy allows something. */
+/** Creates a default-deny NetworkPolicy for all ingress and egress traffic in the namespace. */
 export function denyAll(
   name: string,
   args: Pick<PodTraffic, "namespace" | "labels">,
@@ -64,14 +66,14 @@ export function denyAll(
 }
 
 /**
- * True for peers that include every address. Such a rule must name no peers at all: with Cilium, an `ipBlock` never matches a pod or a
- * node, and therefore neither the API server of a self-hosted cluster nor the proxy pods of GKE.
+ * Returns true if the peers include every address. Such a rule must list no peers at all. With Cilium, an `ipBlock`
+ * never matches a pod or a node, so it would exclude the API server of a self-hosted cluster and the proxy pods of GKE.
  */
 const isAnyone = (peers: Rule["from"]): peers is undefined =>
   peers === undefined ||
   (Array.isArray(peers) && peers.some((peer) => isDeepStrictEqual(peer, addresses("0.0.0.0/0"))));
 
-/** Exactly the traffic named, for the pods selected. */
+/** Creates a NetworkPolicy that allows the given traffic for the selected pods. */
 export function allow(
   name: string,
   traffic: PodTraffic,

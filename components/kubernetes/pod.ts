@@ -8,10 +8,15 @@ type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 type Volume = k8s.types.input.core.v1.Volume;
 
-/** Numeric user and group of every container: no image needs a name for it, and `runAsNonRoot` can check it. */
+/**
+ * The user and group ID of every container. It is numeric so that images need no passwd entry and `runAsNonRoot` can
+ * verify it.
+ */
 export const userId = 65_532;
 
-/** Pod settings the restricted Pod Security Standard asks for, and `fsGroup` so that volumes can be written. */
+/**
+ * The pod security context that the restricted Pod Security Standard requires, plus `fsGroup` to make volumes writable.
+ */
 export const restrictedPod: k8s.types.input.core.v1.PodSecurityContext = {
   runAsNonRoot: true,
   runAsUser: userId,
@@ -21,14 +26,18 @@ export const restrictedPod: k8s.types.input.core.v1.PodSecurityContext = {
   seccompProfile: { type: "RuntimeDefault" },
 };
 
-/** Container settings the restricted Pod Security Standard asks for, with a read-only root file system. */
+/**
+ * The container security context that the restricted Pod Security Standard requires, plus a read-only root file system.
+ */
 export const restrictedContainer: k8s.types.input.core.v1.SecurityContext = {
   allowPrivilegeEscalation: false,
   readOnlyRootFilesystem: true,
   capabilities: { drop: ["ALL"] },
 };
 
-/** A pod under the restricted Pod Security Standard, without a token of the API server unless it is told otherwise. */
+/**
+ * Returns a pod spec that meets the restricted Pod Security Standard. By default, it mounts no ServiceAccount token.
+ */
 export const podOf = (spec: PodSpec): PodSpec => ({
   automountServiceAccountToken: false,
   enableServiceLinks: false,
@@ -36,7 +45,7 @@ export const podOf = (spec: PodSpec): PodSpec => ({
   ...spec,
 });
 
-/** A container under the same standard. */
+/** Returns a container that meets the restricted Pod Security Standard. */
 export const containerOf = (spec: Container): Container => ({
   imagePullPolicy: "IfNotPresent",
   securityContext: restrictedContainer,
@@ -44,8 +53,8 @@ export const containerOf = (spec: Container): Container => ({
 });
 
 /**
- * Spec of a member's pod. Its containers share their processes, and one more has a shell that sees them all: faults stop
- * and kill them by it, whatever the members' images hold.
+ * Returns the pod spec of a member, with a shared process namespace and a shell sidecar. Faults use the shell to pause
+ * and kill the member's processes, so they work with any member image.
  */
 export const memberPodOf = ({ containers, ...spec }: MemberPod, target: ClusterTarget): PodSpec =>
   podOf({ ...spec, shareProcessNamespace: true, containers: [...containers, shellContainer(target)] });
@@ -59,37 +68,40 @@ const shellContainer = (target: ClusterTarget): Container =>
     name: podShell.container,
     image: target.images("shell"),
     command: ["/bin/busybox", "sleep", "infinity"],
-    // CRI-O with runc refuses a limit below 12 MiB.
+    // CRI-O with runc rejects a memory limit below 12 MiB.
     resources: { requests: { cpu: "1m", memory: "8Mi" }, limits: { cpu: "500m", memory: "16Mi" } },
   });
 
-/** Environment variables, in the order given. */
+/** Converts a record to a list of environment variables, preserving the order. */
 export const variables = (environment: Readonly<Record<string, pulumi.Input<string>>>) =>
   Object.entries(environment).map(([name, value]) => ({ name, value }));
 
-/** Ports by name, for a Service and for a container. */
+/** Converts a map of port names and numbers to Service ports. `containerPorts` does the same for a container. */
 export const servicePorts = (ports: Readonly<Record<string, number>>) =>
   Object.entries(ports).map(([name, port]) => ({ name, port }));
 export const containerPorts = (ports: Readonly<Record<string, number>>) =>
   Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort }));
 
-/** An environment variable with the value of one key of a Secret. */
+/** Returns an environment variable that reads one key of a Secret. */
 export const secretVariable = (name: string, secret: pulumi.Input<string>, key: string) => ({
   name,
   valueFrom: { secretKeyRef: { name: secret, key } },
 });
 
-/** A Secret as a volume that the pod's group may read. */
+/** Returns a Secret volume that is readable by the pod's `fsGroup`. */
 export const secretVolume = (name: string, secret: pulumi.Input<string>): Volume => ({
   name,
   secret: { secretName: secret, defaultMode: 0o440 },
 });
 
-/** Mounts of volumes that are only read, by name. */
+/** Returns read-only volume mounts from a map of volume names to mount paths. */
 export const readOnly = (paths: Readonly<Record<string, string>>) =>
   Object.entries(paths).map(([name, mountPath]) => ({ name, mountPath, readOnly: true }));
 
-/** Requests, and limits that leave room for bursts of CPU but none of memory. Cores and bytes. */
+/**
+ * Returns resource requests and limits from values in cores and bytes. CPU may burst above its request, but memory may
+ * not.
+ */
 export function resources(cpu: number, memory: number, cpuLimit: number = cpu * 2) {
   return {
     requests: { cpu: formatCpu(cpu), memory: formatBytes(memory) },
@@ -97,7 +109,7 @@ export function resources(cpu: number, memory: number, cpuLimit: number = cpu * 
   };
 }
 
-/** Pods with these labels go to different nodes as far as there are any; where there are too few they share. */
+/** Returns a soft constraint that spreads the matching pods across nodes. Pods share nodes if there are too few. */
 export function spreadOverNodes(
   matchLabels: Readonly<Record<string, string>>,
 ): k8s.types.input.core.v1.TopologySpreadConstraint[] {
@@ -111,15 +123,15 @@ export function spreadOverNodes(
   ];
 }
 
-/** Name of the volume that a program keeps its data on, in its pod and as a claim template. */
+/** The name of a program's data volume, both in its pod and as a claim template. */
 export const dataVolume = "data";
 
 /**
- * A volume that one node at a time may use. Kubernetes keeps it when its StatefulSet is replaced or shrinks; it goes with
- * its namespace.
+ * Returns the spec of a ReadWriteOnce claim. Kubernetes keeps the claim if its StatefulSet is replaced or scaled down,
+ * and deletes it with the namespace.
  *
- * @param storage Its size, as a Kubernetes quantity.
- * @param storageClassName Absent means the cluster's default.
+ * @param storage The size, as a Kubernetes quantity.
+ * @param storageClassName Undefined means the cluster's default.
  */
 export function claimSpec(
   storage: string,
@@ -133,8 +145,9 @@ export function claimSpec(
 }
 
 /**
- * Readiness asked every second, so that a deployment waits no longer than it must. Liveness rarely, and for five minutes: on a busy
- * machine a program may take one to start, and people pause a member for minutes to see the others go on.
+ * The default HTTP probes. Readiness is checked every second to keep deployments fast. Liveness tolerates five minutes
+ * of failures, because startup can take a minute on a busy machine and experiments may pause a member for several
+ * minutes.
  */
 export const httpProbes = {
   readinessProbe: { httpGet: { path: "/readyz", port: "http" }, periodSeconds: 1, timeoutSeconds: 2 },
@@ -147,10 +160,13 @@ export const httpProbes = {
   },
 };
 
-/** Returns the period of readiness probes in seconds. Probing hundreds of members every second would take much of a node's CPU. */
+/**
+ * Returns the readiness probe period, in seconds. Probing hundreds of members every second would use much of a node's
+ * CPU.
+ */
 export const readinessPeriod = (members: number): number => (members <= 100 ? 1 : 10);
 
-/** The pod's own name, for an environment variable. */
+/** Returns an environment variable that holds the pod's name. */
 export const podNameVariable = (name: string) => ({ name, valueFrom: { fieldRef: { fieldPath: "metadata.name" } } });
-/** The node the pod runs on, for an environment variable. */
+/** Returns an environment variable that holds the name of the pod's node. */
 export const nodeNameVariable = (name: string) => ({ name, valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } });

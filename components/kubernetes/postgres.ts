@@ -3,21 +3,21 @@ import type * as pulumi from "@pulumi/pulumi";
 import { containerOf, restrictedContainer, variables } from "./pod.ts";
 
 export const postgresPort = 5432;
-/** User of the postgres image. */
+/** The user ID that the postgres image runs as. */
 const user = 70;
 
 export interface PostgresParts {
   readonly image: pulumi.Input<string>;
-  /** Name of the database, and of its user. */
+  /** The name of both the database and its user. */
   readonly database: string;
-  /** The variable POSTGRES_PASSWORD. */
+  /** The POSTGRES_PASSWORD environment variable. */
   readonly password: k8s.types.input.core.v1.EnvVar;
   readonly resources: k8s.types.input.core.v1.ResourceRequirements;
-  /** Name of the volume with the data. */
+  /** The name of the data volume. */
   readonly volume: string;
 }
 
-/** PostgreSQL; its pod has the volumes `postgres-run`, where its socket is, and `tmp`. */
+/** Returns a PostgreSQL container. Its pod must define the volumes `postgres-run` (for the socket) and `tmp`. */
 export function postgresContainer({
   image,
   database,

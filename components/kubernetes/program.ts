@@ -11,23 +11,23 @@ type PodSpec = k8s.types.input.core.v1.PodSpec;
 type Options = pulumi.CustomResourceOptions;
 
 export interface ProgramArgs {
-  /** Names of its Pulumi resources begin with it. */
+  /** The prefix of the program's Pulumi resource names. */
   readonly name: string;
   readonly owner: Owner;
-  /** Run that it belongs to, for programs of one run. */
+  /** The run ID, if the program belongs to a single run. */
   readonly run?: string;
   readonly namespace: NamespaceHandle;
-  /** Options of all its objects, `parent` among them. */
+  /** The Pulumi options for all of the program's resources, including `parent`. */
   readonly opts: Options;
 }
 
 /** A volume for each pod of a StatefulSet. */
 export interface PodVolume {
-  /** Name in the pod. */
+  /** The name of the volume in the pod. */
   readonly name: string;
-  /** Its size, as a Kubernetes quantity. */
+  /** The size, as a Kubernetes quantity. */
   readonly size: string;
-  /** Absent means the cluster's default. */
+  /** Undefined means the cluster's default StorageClass. */
   readonly storageClass: string | undefined;
 }
 
@@ -38,21 +38,27 @@ interface Pods {
 }
 
 interface Members extends Pods {
-  /** Its scale may be changed in the cluster; a deployment that changes it, too, prevails. */
+  /**
+   * True if the StatefulSet may be scaled at run time. A later deployment that changes the replica count overrides that
+   * scale.
+   */
   readonly isScaled?: true;
   readonly service: k8s.core.v1.Service;
   readonly volumes?: readonly PodVolume[];
 }
 
-/** Spec of a Service that gives each pod a name of its own: members find each other before any of them serves. */
+/**
+ * The spec of a headless Service. It gives each pod a DNS name before the pod is ready, so that members can discover
+ * each other.
+ */
 export const headless = { clusterIP: "None", publishNotReadyAddresses: true } as const;
 
 /**
- * One program of an experiment and the Kubernetes objects it needs: all in one namespace, with its labels, below one
- * component.
+ * A builder for the Kubernetes objects of one program in an experiment. All objects share a namespace, labels and a
+ * parent component.
  *
- * The first argument of each method ends the name of the Pulumi resource, or is empty for the program's own name; the
- * second is the object's name.
+ * The first argument of each method is the suffix of the Pulumi resource name, or empty to use the program's name
+ * alone. The second argument is the name of the Kubernetes object.
  */
 export class Program {
   readonly labels: Readonly<Record<string, string>>;
@@ -65,7 +71,7 @@ export class Program {
     this.selector = { ...selectorOf(args.owner), ...more };
   }
 
-  /** The same program with more labels: pods that are told from the others by these. */
+  /** Returns a builder for a subset of the program's pods, identified by additional labels. */
   only(labels: Readonly<Record<string, string>>): Program {
     return new Program(this.#args, labels);
   }
@@ -74,7 +80,7 @@ export class Program {
     return { name, namespace: this.#args.namespace.created, labels: this.labels };
   }
 
-  /** Values are secret where the caller made them so. */
+  /** Creates a Secret. The caller must mark sensitive values as Pulumi secrets. */
   secret(resource: string, name: string, stringData: pulumi.Input<Record<string, pulumi.Input<string>>>) {
     return new k8s.core.v1.Secret(this.#name(resource), { metadata: this.metadata(name), stringData }, this.#args.opts);
   }
@@ -83,7 +89,7 @@ export class Program {
     return new k8s.core.v1.ConfigMap(this.#name(resource), { metadata: this.metadata(name), data }, this.#opts(opts));
   }
 
-  /** A ConfigMap with files of any content; those that are no texts are in base64. */
+  /** Creates a ConfigMap of files. Binary files go in `binaryData`, encoded in base64. */
   files(resource: string, name: string, content: Pick<k8s.types.input.core.v1.ConfigMap, "data" | "binaryData">) {
     const args = { metadata: this.metadata(name), ...content };
     return new k8s.core.v1.ConfigMap(this.#name(resource), args, this.#args.opts);
@@ -95,14 +101,16 @@ export class Program {
     return new k8s.core.v1.Service(this.#name(resource), args, this.#args.opts);
   }
 
-  /** Allows its pods exactly this traffic, besides what other policies allow them. */
+  /**
+   * Creates a NetworkPolicy that allows this traffic for the program's pods, in addition to what other policies allow.
+   */
   allow(resource: string, traffic: Pick<PodTraffic, "ingress" | "egress">): k8s.networking.v1.NetworkPolicy {
     const { labels, selector } = this;
     const policy = { namespace: this.#args.namespace.created, labels, selector, ...traffic };
     return allow(this.#name(resource), policy, this.#args.opts);
   }
 
-  /** Bounds how many of its pods may be away at a time for maintenance of the cluster. */
+  /** Creates a PodDisruptionBudget that limits how many of the pods may be down during cluster maintenance. */
   disruptionBudget(
     resource: string,
     name: string,
@@ -116,12 +124,15 @@ export class Program {
     );
   }
 
-  /** Pods with names and volumes that stay. They start all at once: nobody may serve before most run. */
+  /**
+   * Creates a StatefulSet whose pods start in parallel, because a member may not become ready until a majority is
+   * running.
+   */
   members(resource: string, name: string, members: Members, opts?: Options): k8s.apps.v1.StatefulSet {
     return this.#statefulSet(resource, name, members, { podManagementPolicy: "Parallel" }, opts);
   }
 
-  /** One pod with a name and volumes that stay. */
+  /** Creates a StatefulSet with one pod. */
   single(resource: string, name: string, single: Omit<Members, "replicas">, opts?: Options): k8s.apps.v1.StatefulSet {
     return this.#statefulSet(resource, name, { ...single, replicas: 1 }, {}, opts);
   }
@@ -140,12 +151,13 @@ export class Program {
     };
     const annotations = { ...awaitedRollout, ...(isScaled && { [patched]: "true" }) };
     const metadata = { ...this.metadata(name), annotations };
-    const limit = `${600 + 2 * members.replicas}s`; // Pulumi's ten minutes are not enough for hundreds of pods
+    // Pulumi's default of ten minutes is too short for hundreds of pods.
+    const limit = `${600 + 2 * members.replicas}s`;
     const patience = members.replicas > 100 && { customTimeouts: { create: limit, update: limit, delete: limit } };
     return new k8s.apps.v1.StatefulSet(this.#name(resource), { metadata, spec }, { ...this.#opts(opts), ...patience });
   }
 
-  /** Pods that are all alike. */
+  /** Creates a Deployment. */
   deployment(
     resource: string,
     name: string,
@@ -156,7 +168,7 @@ export class Program {
     return new k8s.apps.v1.Deployment(this.#name(resource), { metadata: this.metadata(name), spec }, this.#opts(opts));
   }
 
-  /** One pod on each node. Pulumi does not wait for them, because a node that is full or down never gets one. */
+  /** Creates a DaemonSet. Pulumi does not wait for its pods, because a node that is full or down never gets one. */
   onEachNode(resource: string, name: string, pod: PodSpec, opts?: Options): k8s.apps.v1.DaemonSet {
     const { selector, template } = this.#pods({ replicas: 1, pod });
     const updateStrategy = { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "100%" } };

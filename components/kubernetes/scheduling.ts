@@ -9,8 +9,8 @@ const notEvicted = {
 };
 
 /**
- * Gives every pod below a component the experiment's node selection and tolerations, and protects it from autoscalers. The pods of a
- * DaemonSet are not protected, because they would keep every node.
+ * Applies the experiment's node selection and tolerations to every pod of a component, and protects the pods from
+ * autoscalers. DaemonSet pods are not protected, because they would prevent the removal of any node.
  */
 export function scheduling(experiment: Experiment): pulumi.ResourceTransformation {
   const { nodeSelectorTerms } = experiment.network;

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
 
-/** The first digits of a hash of any value, for names and annotations that change with it. */
+/** Returns a truncated SHA-256 hash of any value, for names and annotations that must change when the value does. */
 export const shortHash = (value: unknown, digits = 8): string =>
   createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, digits);

@@ -6,50 +6,62 @@ import type { DataChange } from "../../schema/results/preview.ts";
 import { formatBytes, parseBytes } from "../../schema/units.ts";
 import { type Claim, type Deployed, templateOf } from "./deployed.ts";
 
-/** A volume whose size the experiment says: one for each member of a StatefulSet, or a single one. */
+/**
+ * A volume whose size is set in the experiment. It is either a single claim or one claim per member of a StatefulSet.
+ */
 export interface SizedVolume {
-  /** Field of the experiment with its size. */
+  /** The path of the experiment field that sets the size. */
   readonly field: `${string}.storage`;
   readonly bytes: number;
-  /** Name of the claim or, with `set`, of the claim template. */
+  /** The name of the claim, or of the claim template if `set` is given. */
   readonly claim: string;
-  /** StatefulSet whose members have one each. */
+  /** The name of the StatefulSet, if each of its members has this volume. */
   readonly set?: string;
-  /** Field with its StorageClass; absent: `storageClass`, that of the cluster target. */
+  /** The path of the field that sets the StorageClass. Defaults to the cluster target's `storageClass`. */
   readonly classField?: string;
 }
 
-/** The data that an experiment keeps on volumes, as far as a later change of its file could lose it. */
+/**
+ * Describes the data that an experiment stores on volumes, in order to detect changes to the experiment that would lose
+ * the data.
+ */
 export interface StoredData {
   /**
-   * Fields that the data was made with and cannot do without, and their values. A value is a list of words: the list may
-   * grow or shrink, but no word may take another's place.
+   * The settings that the data was created with and depends on, by field path. Each value is a space-separated list.
+   * Items may be added or removed, but not replaced.
    */
   readonly madeWith: Readonly<Record<string, string>>;
-  /** The values of fields that `madeWith` and the record omit while they are not set. */
+  /** The default values of fields that `madeWith` and the data record omit when they are not set. */
   readonly unrecorded?: DataRecord;
   readonly volumes: readonly SizedVolume[];
-  /** The members' program, as `versionText` names it; absent where nobody upgrades it. */
+  /** The version of the members' program, as formatted by `versionText`. Omitted if the program is never upgraded. */
   readonly version?: string;
   /** The inputs of the network's setup command, as a JSON object of values or hashes by field. */
   readonly setup?: string | undefined;
-  /** Finds values of `madeWith` in the objects of a deployment that has no {@link DataRecord}. */
+  /** Infers the values of `madeWith` from the objects of a deployment that has no {@link DataRecord}. */
   readonly foundIn?: (deployed: Deployed) => Readonly<Record<string, string>>;
 }
 
-/** Fields of the experiment that the data in a namespace was made with, and their values. Kept in the namespace itself. */
+/**
+ * The experiment settings that the data in a namespace was created with, by field path. It is stored in a ConfigMap in
+ * that namespace.
+ */
 export type DataRecord = Readonly<Record<string, string>>;
 
-/** A record of all data in a namespace: what it holds now, and what is left of volumes that are no longer used. */
+/**
+ * Builds the record of all data in a namespace. It keeps the entries of `known` for volumes that exist but are no
+ * longer used.
+ */
 export function recordOf({ madeWith, volumes }: StoredData, known: DataRecord = {}): DataRecord {
   const sizes = volumes.map(({ field, bytes }) => [field, formatBytes(bytes)]);
   return { ...known, ...madeWith, ...Object.fromEntries(sizes) };
 }
 
 /**
- * The record of the data that is deployed. Versions up to December 2026 kept none: there the objects tell the same.
+ * Returns the record of the deployed data. Versions up to December 2026 stored no record, so it is then inferred from
+ * the deployed objects.
  *
- * @param wanted The data of the experiment that is to be deployed
+ * @param wanted The data of the experiment to be deployed
  */
 export function knownRecord(deployed: Deployed, { volumes, foundIn }: StoredData): DataRecord {
   const kept = deployed.configMaps[dataRecordName];
@@ -110,9 +122,9 @@ const deployedClaim = (deployed: Deployed, { set, claim }: SizedVolume): Claim |
   set === undefined ? deployed.claims.find(({ name }) => name === claim) : templateOf(deployed, set, claim);
 
 /**
- * An experiment whose open fields have the values that they were deployed with.
+ * Returns a copy of the experiment in which fields that the user did not set have their deployed values.
  *
- * @param assumed Paths of these fields, by their names in the record
+ * @param assumed The paths of those fields, keyed by their names in the record
  */
 export function keepAssumed<Document>(
   experiment: Document,
@@ -133,7 +145,7 @@ export function keepAssumed<Document>(
 
 type Fields = Record<string, unknown>;
 
-/** The data with its volumes by the names that their claims or claim templates were deployed with. */
+/** Returns the data with each volume renamed to match its deployed claim or claim template. */
 export const asDeployed = (deployed: Deployed, data: StoredData): StoredData => ({
   ...data,
   volumes: data.volumes.map((volume) => ({
@@ -142,7 +154,10 @@ export const asDeployed = (deployed: Deployed, data: StoredData): StoredData => 
   })),
 });
 
-/** The same as {@link compareData} does for fields, and whether the members' program can still use the data. */
+/**
+ * Returns the changes from {@link compareData}, plus changes to the setup and to a program version that can no longer
+ * read the data.
+ */
 export function changesOf(known: DataRecord, wanted: StoredData): DataChange[] {
   const outgrown: Readonly<Record<string, string>> = JSON.parse(known[outgrownKey] ?? "{}");
   const { version = "" } = wanted;
@@ -159,8 +174,8 @@ export function changesOf(known: DataRecord, wanted: StoredData): DataChange[] {
 }
 
 /**
- * Compares the data that is there with what an experiment wants to use. No changes mean that all of it is kept as it is.
- * Volumes that are no longer used stay, so fields that are gone are no change.
+ * Compares the record of the deployed data with the record that an experiment needs. An empty result means that all
+ * data is kept unchanged. Removing a field is not a change, because unused volumes are kept.
  */
 export function compareData(known: DataRecord, wanted: DataRecord): DataChange[] {
   return Object.entries(wanted).flatMap(([field, after]) => {
@@ -186,9 +201,9 @@ function remade(field: string, before: string, after: string): DataChange[] {
 }
 
 /**
- * Says of every field that would cost data why, and what to do.
+ * Returns a problem, with a reason and a fix, for every change that would lose data.
  *
- * @param discard the option with which a user gives the data up
+ * @param discard The CLI option that discards the data
  */
 export const lossProblems = (changes: readonly DataChange[], discard: string): Problem[] =>
   changes

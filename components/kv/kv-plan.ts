@@ -8,19 +8,19 @@ import type { StoredData } from "../kubernetes/stored-data.ts";
 
 type KvSection = Extract<Experiment["network"], { system: "kv" }>;
 
-/** Name of the role group, of its StatefulSet, its Service and the DNS names of its members. */
+/** The name of the members' role group, used in endpoints and in key derivation. */
 export const groupName = "replica";
-/** StatefulSet of the members, and their headless Service; member n is the pod `kv-<n>`. */
+/** The name of the members' StatefulSet and headless Service. Member n is the pod `kv-<n>`. */
 export const setName = "kv";
 export const httpPort = 8080;
 export const peerPort = 7000;
 
-/** All that may ever be members of a network in a namespace, and what the conductor needs to change their number. */
+/** Returns what the conductor needs to scale the network, including the endpoints of all potential members. */
 export function resizableIn(namespace: string): Resizable {
   const { least, most } = kvMembers;
   const endpoints = Array.from({ length: most }, (_, ordinal) => {
     const pod = `${setName}-${ordinal}`;
-    const host = `${pod}.${setName}.${namespace}.svc.cluster.local`; // follows the pod wherever it is started
+    const host = `${pod}.${setName}.${namespace}.svc.cluster.local`; // This DNS name survives rescheduling.
     return { group: groupName, ordinal, pod, url: `http://${host}:${httpPort}` };
   });
   return { system: "kv", set: setName, record: `${setName}-config`, least, most, endpoints };
@@ -32,13 +32,13 @@ const peersSchema = z.object({
 });
 
 /**
- * The list each member reads: all that may ever be members, where they answer, which public key proves them, and who began
- * the group. Images of earlier versions do not know `candidates`, and the first take all `peers` for members. So these are
- * no more than an experiment needs.
+ * Returns the peer list that each member reads: the address and public key of every potential member, and the initial
+ * membership. Older images ignore `candidates`, and the oldest treat all `peers` as members, so `peers` lists only as
+ * many as the experiment needs.
  *
- * @param replicas Members at first
- * @param most Most members that the experiment has at a time
- * @param deployed The list of a group that is there already
+ * @param replicas The initial number of members
+ * @param maxMemberCount The maximum number of members at any time in the experiment
+ * @param deployed The peer list of the existing deployment, if any
  */
 export function peersDocument(
   { endpoints }: Resizable,
@@ -63,7 +63,10 @@ export function peersDocument(
   return `${JSON.stringify(document, null, 2)}\n`;
 }
 
-/** The data goes with any number of members: they hand it on when they change. */
+/**
+ * Returns the volumes of the store. The data does not depend on the number of members, because they transfer it when
+ * the membership changes.
+ */
 export const kvData = ({ storage }: KvSection): StoredData => ({
   madeWith: {},
   volumes: [{ field: "network.storage", bytes: storage, set: setName, claim: dataVolume }],

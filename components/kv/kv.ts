@@ -29,12 +29,12 @@ const peersPath = "/etc/orrery";
 const dataPath = "/data";
 
 /**
- * A replicated key-value store: one consensus group over OmniPaxos.
+ * A replicated key-value store: one consensus group that runs OmniPaxos.
  *
- * It creates: a StatefulSet with a volume per member, its headless Service, the peer list, a ConfigMap for who the
- * members are, the group's identity Secret, a PodDisruptionBudget that keeps a majority, and a NetworkPolicy. Eight objects
- * for any size.
- * Cost: per member the CPU, memory and volume of the experiment's `network` section.
+ * It creates eight objects, regardless of size: a StatefulSet with a volume per member, its headless Service, the peer
+ * list, a ConfigMap for the current membership, the group's identity Secret, a PodDisruptionBudget that keeps a
+ * majority available, and a NetworkPolicy.
+ * Cost per member: the CPU, memory and storage in the experiment's `network` section.
  *
  * ```ts
  * const network = new KvNetwork("network", {experiment, target, namespace, rootSecret,
@@ -57,9 +57,10 @@ export class KvNetwork extends pulumi.ComponentResource {
     const list = `${setName}-peers`;
     const most = mostMembers(network.replicas, actions);
     const before = args.deployed?.configMaps[list]?.["peers.json"];
-    const document = pulumi.unsecret(key.apply((hex) => peersDocument(resizable, hex, network.replicas, most, before))); // public keys only
+    // The peer list contains only public keys.
+    const document = pulumi.unsecret(key.apply((hex) => peersDocument(resizable, hex, network.replicas, most, before)));
     const peers = program.configMap("peers", list, { "peers.json": document });
-    program.configMap("config", resizable.record, {}); // the conductor writes into it who the members are
+    program.configMap("config", resizable.record, {}); // The conductor records the current membership here.
     const ports = { http: httpPort, peer: peerPort };
     const members = program.members("members", setName, {
       service: program.service("service", setName, { ...headless, ports: servicePorts(ports) }),
@@ -79,12 +80,13 @@ export class KvNetwork extends pulumi.ComponentResource {
         args.target,
       ),
     });
-    program.disruptionBudget("quorum", setName, { minAvailable: "51%" }); // a majority, rounded up, of any number
+    program.disruptionBudget("quorum", setName, { minAvailable: "51%" }); // Rounded up, 51% is a majority for any size.
     program.allow("traffic", {
       ingress: [
         { from: [pods(selector)], ports: tcp(peerPort) },
         { from: args.callers.map(pods), ports: tcp(httpPort) },
-        { from: [addresses(args.target.apiServerCidr)], ports: tcp(httpPort) }, // service proxy, probes
+        // The API server's service proxy, and health probes.
+        { from: [addresses(args.target.apiServerCidr)], ports: tcp(httpPort) },
       ],
       egress: [toDns, { to: [pods(selector)], ports: tcp(peerPort) }, ...toCollector(args.telemetry)],
     });

@@ -20,17 +20,18 @@ import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
 
 const ports = { http: 8080, peer: 7000 } as const;
-/** StatefulSet of the peers, and its Service. */
+/** The name of the peers' StatefulSet and Service. */
 const peerSet = "mesh";
 const coordinatorName = "mesh-coordinator";
 const mebi = 2 ** 20;
 
 /**
- * A mesh of peers that share one document, and the coordinator where they find each other.
+ * A mesh of peers that share one document, and a coordinator for peer discovery.
  *
- * It creates: a StatefulSet of peers and a Deployment of one coordinator, their headless Services, a PodDisruptionBudget and
- * NetworkPolicies; seven objects for any number of peers, and a copy of the Secret that the section names. Cost: per peer
- * the CPU and memory of the experiment's `network` section; 0.01 cores and 32 MiB per 200 peers for the coordinator.
+ * It creates seven objects, regardless of size: a StatefulSet of peers, a Deployment of one coordinator, their headless
+ * Services, a PodDisruptionBudget and NetworkPolicies. It also copies the Secret in `network.secret`, if set.
+ * Cost: per peer, the CPU and memory in the experiment's `network` section; for the coordinator, 0.01 cores, and 32 MiB
+ * per 200 peers.
  *
  * ```ts
  * const network = new MeshNetwork("network", {experiment, target, namespace, rootSecret, callers: [driverLabels],
@@ -60,7 +61,8 @@ export class MeshNetwork extends pulumi.ComponentResource {
       ports: containerPorts(ports),
       ...mounts,
       ...httpProbes,
-      // 20 probes a second at most on one node: a hundred would take a fifth of a core from the peers, and as much from the node.
+      // Aim for at most 20 probes per second. At 100 per second, probes cost the peers 0.2 cores and the node another
+      // 0.2 cores.
       readinessProbe: { ...httpProbes.readinessProbe, periodSeconds: Math.min(10, Math.ceil(network.peers / 20)) },
     });
 
@@ -108,7 +110,8 @@ export class MeshNetwork extends pulumi.ComponentResource {
 
     const fromPeers = { from: [pods(peers.selector)], ports: tcp(ports.peer) };
     const fromCallers = { from: callers.map(pods), ports: tcp(ports.http) };
-    const fromCluster = { from: [addresses(target.apiServerCidr)], ports: tcp(ports.http) }; // service proxy, probes
+    // The API server's service proxy, and health probes.
+    const fromCluster = { from: [addresses(target.apiServerCidr)], ports: tcp(ports.http) };
     peers.allow("traffic", {
       ingress: [fromPeers, fromCallers, fromCluster],
       egress: [toDns, { to: [peers, coordinator].map(({ selector }) => pods(selector)), ports: tcp(ports.peer) }],

@@ -3,7 +3,9 @@ import { dataPath, ports } from "./names.ts";
 
 const everywhere = (port: number) => `0.0.0.0:${port}`;
 
-/** Own metrics of a collector, and of Jaeger, which is one. */
+/**
+ * The settings that expose a collector's internal metrics. Jaeger uses them too, because it is built on the collector.
+ */
 const telemetry = {
   metrics: {
     readers: [{ pull: { exporter: { prometheus: { host: "0.0.0.0", port: ports.collectorMetrics } } } }],
@@ -18,10 +20,10 @@ const otlp = {
 } as const;
 
 /**
- * The collector's configuration. Metrics stay readable for an hour after they were last sent, so that those of a
- * driver that has ended are scraped.
+ * Returns the collector's configuration. Metrics stay available for an hour after their last update, so that Prometheus
+ * can still scrape the metrics of a driver that has exited.
  *
- * @param settings.memory Bytes its container may use
+ * @param settings.memory The container's memory limit, in bytes
  */
 export function collectorConfig(settings: { readonly traces: boolean; readonly memory: number }): string {
   const processors = ["memory_limiter", "batch"];
@@ -52,7 +54,7 @@ export function collectorConfig(settings: { readonly traces: boolean; readonly m
 }
 
 /**
- * Jaeger's configuration: spans in a Badger store on its volume.
+ * Returns Jaeger's configuration, which stores spans in Badger on its volume.
  *
  * @param retention How long spans are kept, e.g. `86400s`
  */

@@ -3,12 +3,12 @@ import type { Series } from "../../schema/systems/system.ts";
 import { configPath } from "./names.ts";
 import { usageSeries } from "./queries.ts";
 
-/** A dashboard as data: a row of panels is a line of titles and queries. */
+/** One time series panel of a Grafana dashboard. */
 interface Panel {
   readonly title: string;
-  /** PromQL by legend. */
+  /** The PromQL queries, keyed by legend. */
   readonly queries: Readonly<Record<string, string>>;
-  /** Grafana's name of the unit. */
+  /** The Grafana unit identifier. */
   readonly unit: string;
 }
 
@@ -24,7 +24,9 @@ const panelOf = ({ title, unit, query, label }: Series): Panel => ({
   queries: { [`{{${label}}}`]: query },
 });
 
-/** Dashboard of every experiment: the load as the conductor sees it, and the use of pods and nodes. */
+/**
+ * The dashboard for every experiment: the load as reported by the conductor, and the resource usage of pods and nodes.
+ */
 const run: Dashboard = {
   uid: "orrery-run",
   title: "Run",
@@ -49,15 +51,15 @@ const run: Dashboard = {
   ],
 };
 
-/** A dashboard for each system that has series of its own. */
+/** One dashboard for each system that defines system-specific series. */
 const ofSystems: Dashboard[] = Object.values(systems)
   .filter(({ series }) => series.length > 0)
   .map(({ system, title, series }) => ({ uid: `orrery-${system}`, title, panels: series.map(panelOf) }));
 
 /**
- * Files Grafana is provisioned with: the data source, the provider and each dashboard.
+ * Returns Grafana's provisioning files: the data source, the dashboard provider and each dashboard.
  *
- * @param prometheus Base URL of Prometheus inside the cluster
+ * @param prometheus The base URL of Prometheus inside the cluster
  */
 export function grafanaFiles(prometheus: string): Readonly<Record<string, string>> {
   const all = [run, ...ofSystems];
@@ -75,7 +77,9 @@ export function grafanaFiles(prometheus: string): Readonly<Record<string, string
   };
 }
 
-/** Two panels a row, in the order given; Grafana's grid is 24 wide. */
+/**
+ * Returns the dashboard's JSON model, with two panels per row in the given order. Grafana's grid is 24 columns wide.
+ */
 function grafanaModel({ uid, title, panels }: Dashboard) {
   return {
     uid,
@@ -99,5 +103,5 @@ function grafanaModel({ uid, title, panels }: Dashboard) {
   };
 }
 
-/** JSON is YAML, so one writer does for both. */
+/** JSON is valid YAML, so this function formats both file types. */
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;

@@ -10,7 +10,7 @@ import { prometheusConfig } from "./prometheus-config.ts";
 
 const mebibyte = 2 ** 20;
 
-/** Volumes of the parts that keep what they saw. */
+/** Returns the volumes of Prometheus and Jaeger, if they are enabled. */
 export const observedVolumes = ({ prometheus, traces, storage }: Observe): SizedVolume[] =>
   [...(prometheus ? ["prometheus"] : []), ...(traces === undefined ? [] : ["jaeger"])].map((set) => ({
     field: "observe.storage",
@@ -19,23 +19,26 @@ export const observedVolumes = ({ prometheus, traces, storage }: Observe): Sized
     set,
   }));
 
-/** Seconds in the words of both Prometheus and the collector. */
+/** Formats a duration as whole seconds, in a syntax that both Prometheus and the collector accept. */
 const seconds = (milliseconds: number): string => `${Math.round(milliseconds / 1000)}s`;
 
 const kubeletPort = 10_250;
 
 const podsOf = ({ experiment }: Scope, part: string) => pods(partSelector(experiment, part));
 
-/** Clients of a part's pages: the API server's proxy and, where there is an ingress, whatever serves it. */
+/**
+ * Returns the NetworkPolicy peers that may access a web UI: the API server's proxy and, if there is an Ingress, the
+ * ingress controller in any namespace.
+ */
 function viewers({ target, observe }: Scope) {
   const ingress = observe.ingress !== undefined && target.ingressClass !== undefined;
   return [addresses(target.apiServerCidr), ...(ingress ? [{ namespaceSelector: {} }] : [])];
 }
 
 /**
- * Prometheus: its retention is by time, and by four fifths of its volume so that compaction has room.
+ * Plans Prometheus. Retention is limited by time, and to 80% of the volume to leave space for compaction.
  *
- * @param nodesUrl Where the list of kubelets is
+ * @param nodesUrl The URL of the list of kubelets
  */
 export function planPrometheus(scope: Scope, jobs: readonly ScrapeJob[], nodesUrl: string): Part {
   const { observe, namespace } = scope;
@@ -60,13 +63,16 @@ export function planPrometheus(scope: Scope, jobs: readonly ScrapeJob[], nodesUr
     ],
     egress: [
       toDns,
-      { ports: tcp(kubeletPort) }, // the nodes, whose addresses nobody knows beforehand
+      { ports: tcp(kubeletPort) }, // Node addresses are not known in advance.
       ...jobs.map((job) => ({ to: [pods({ ...job.selector })], ports: tcp(job.port) })),
     ],
   };
 }
 
-/** The collector: OTLP in, from every pod of the experiment; traces go on to Jaeger, metrics wait for Prometheus. */
+/**
+ * Plans the collector. It receives OTLP from every pod of the experiment, forwards traces to Jaeger and exposes metrics
+ * to Prometheus.
+ */
 export function planCollector(scope: Scope): Part {
   const { prometheus, traces } = scope.observe;
   const memory = 256 * mebibyte;
@@ -94,7 +100,7 @@ export function planCollector(scope: Scope): Part {
   };
 }
 
-/** Jaeger: spans on its volume for as long as the retention, then gone. */
+/** Plans Jaeger, which stores spans on its volume for the retention period. */
 export function planJaeger(scope: Scope): Part {
   const { observe } = scope;
   const memory = 768 * mebibyte;
@@ -116,7 +122,7 @@ export function planJaeger(scope: Scope): Part {
   };
 }
 
-/** Grafana: anonymous and read-only, with the dashboards of this folder over Prometheus. */
+/** Plans Grafana with anonymous read-only access, the built-in dashboards, and Prometheus as its data source. */
 export function planGrafana(scope: Scope): Part {
   return {
     name: "grafana",
@@ -134,7 +140,7 @@ export function planGrafana(scope: Scope): Part {
     ports: { http: ports.grafana },
     probe: { path: "/api/health", port: ports.grafana },
     cpu: 0.1,
-    memory: 512 * mebibyte, // the least that Grafana's manual asks for
+    memory: 512 * mebibyte, // The minimum that Grafana's documentation recommends.
     ingress: [{ from: viewers(scope), ports: tcp(ports.grafana) }],
     egress: [toDns, { to: [podsOf(scope, "prometheus")], ports: tcp(ports.prometheus) }],
   };

@@ -12,22 +12,23 @@ import { planCollector, planGrafana, planJaeger, planPrometheus } from "./observ
 import { createPart, type ObservabilityArgs, partSelector, type Scope } from "./part.ts";
 
 /**
- * The programs that watch a run: an OpenTelemetry collector, Jaeger for traces, Prometheus for metrics and Grafana, as
- * far as the experiment asks for them. Nothing at all when it asks for none.
+ * The observability stack: an OpenTelemetry collector, Jaeger for traces, Prometheus for metrics, and Grafana. Only the
+ * services that the experiment enables are deployed.
  *
- * It creates: per part a StatefulSet of one pod, its configuration, Service and NetworkPolicy; for Prometheus besides
- * an account, the rights to see nodes and to read their metrics (five objects) and one NetworkPolicy for each kind of pod it reads. The count does not
- * depend on the number of members. Cost: Prometheus 0.1 cores, 512 MiB; collector 0.05 cores, 256 MiB; Jaeger
- * 0.1 cores, 768 MiB; Grafana 0.1 cores, 512 MiB; a volume of `observe.storage` for Prometheus and for Jaeger.
+ * For each service, it creates a single-pod StatefulSet, a ConfigMap, a Service and a NetworkPolicy. For Prometheus, it
+ * also creates a ServiceAccount and the permissions to list nodes and read their metrics (five objects), and one
+ * NetworkPolicy per scrape job. The count does not depend on the number of members.
+ * Cost: Prometheus 0.1 cores, 512 MiB; collector 0.05 cores, 256 MiB; Jaeger 0.1 cores, 768 MiB; Grafana 0.1 cores, 512
+ * MiB; a volume of `observe.storage` each for Prometheus and Jaeger.
  *
  * ```ts
- * const watching = new Observability("observability", {experiment: "kv", observe, namespace, target}, {provider});
- * watching.telemetry?.endpoint; // http://otel-collector.orrery-kv.svc.cluster.local:4318
- * watching.scrape(network, conductor);
+ * const observability = new Observability("observability", {experiment: "kv", observe, namespace, target}, {provider});
+ * observability.telemetry?.endpoint; // http://otel-collector.orrery-kv.svc.cluster.local:4318
+ * observability.scrape(network, conductor);
  * ```
  */
 export class Observability extends pulumi.ComponentResource {
-  /** Receiver of telemetry; absent without a collector. */
+  /** The collector that receives telemetry, or undefined if none is deployed. */
   readonly telemetry: TelemetryHandle | undefined;
   readonly #scope: Scope;
   readonly #ready: pulumi.Resource[] = [];
@@ -43,12 +44,15 @@ export class Observability extends pulumi.ComponentResource {
     this.registerOutputs({ endpoint: this.telemetry?.endpoint });
   }
 
-  /** Resources that have to serve before a run starts. */
+  /** The resources that must be ready before a run starts. */
   get ready(): readonly pulumi.Resource[] {
     return this.#ready;
   }
 
-  /** Has Prometheus read the network, the conductor, the collector and the kubelets; nothing without Prometheus. */
+  /**
+   * Deploys Prometheus to scrape the network, the conductor, the collector and the kubelets. Does nothing if Prometheus
+   * is disabled.
+   */
   scrape(network: Pick<NetworkHandle, "system" | "scrapeTargets">, conductor: Conductor): void {
     const { observe, experiment, isAwaited } = this.#scope;
     if (!observe.prometheus) return;
@@ -66,7 +70,7 @@ export class Observability extends pulumi.ComponentResource {
   }
 }
 
-/** The part of the conductor's component that is needed here. */
+/** The subset of the `Conductor` component that observability uses. */
 interface Conductor {
   readonly url: string;
   readonly account: pulumi.Output<string>;
@@ -85,7 +89,10 @@ function telemetryOf({ experiment, namespace, observe }: ObservabilityArgs): Tel
   };
 }
 
-/** The collector twice: what it says of itself, and what drivers and members have sent it. */
+/**
+ * Returns the collector's two scrape jobs: one for its internal metrics, and one for the metrics that drivers and
+ * members sent to it.
+ */
 function ownJobs(experiment: string): ScrapeJob[] {
   const pod = { selector: partSelector(experiment, collector), service: collector, path: "/metrics" };
   return [
@@ -94,7 +101,9 @@ function ownJobs(experiment: string): ScrapeJob[] {
   ];
 }
 
-/** Lets Prometheus read the pods of a job; what else they may do is their own component's matter. */
+/**
+ * Allows Prometheus to scrape the pods of a job. The component that owns the pods defines the rest of their traffic.
+ */
 function letRead({ name, experiment, namespace, parent }: Scope, job: ScrapeJob): void {
   const prometheus = partSelector(experiment, "prometheus");
   allow(
@@ -110,7 +119,7 @@ function letRead({ name, experiment, namespace, parent }: Scope, job: ScrapeJob)
   );
 }
 
-/** Lets the conductor query Prometheus, for the expressions of objectives and faults. */
+/** Allows the conductor to query Prometheus, to evaluate the PromQL expressions of objectives and faults. */
 function letAsk({ name, experiment, namespace, parent }: Scope, conductor: Conductor): void {
   const selector = partSelector(experiment, "prometheus");
   conductor.allow("to-prometheus", [{ to: [pods(selector)], ports: tcp(ports.prometheus) }]);
@@ -122,9 +131,9 @@ function letAsk({ name, experiment, namespace, parent }: Scope, conductor: Condu
 const prometheusLabels = (instance: string) => labelsOf({ instance, name: "prometheus", component: "observability" });
 
 /**
- * The account of Prometheus may read the nodes' metrics, and the conductor's may list the nodes. Neither has
- * `nodes/proxy`, with which one can run commands in every pod of a node. What is cluster-wide is named after the
- * namespace, so that two experiments do not share it.
+ * Creates Prometheus's ServiceAccount, lets it read node metrics, and lets the conductor list nodes. Neither gets
+ * `nodes/proxy`, which would allow running commands in every pod of a node. Cluster-scoped objects are named after the
+ * namespace, so that experiments do not share them.
  */
 function createAccount(scope: Scope, conductor: Conductor) {
   const { name, experiment, namespace, parent } = scope;
@@ -145,7 +154,7 @@ function createAccount(scope: Scope, conductor: Conductor) {
   };
 }
 
-/** A right that holds in the whole cluster, for one account of the namespace. */
+/** Grants a cluster-wide permission to one ServiceAccount of the namespace. */
 function grant(
   { name, experiment, namespace, parent }: Scope,
   right: string,
@@ -162,7 +171,7 @@ function grant(
   );
 }
 
-/** The pages by name below the domain of the experiment, where the cluster has something that serves Ingresses. */
+/** Exposes each web UI as a subdomain of the experiment's domain, if the cluster has an ingress controller. */
 function createIngress({ name, experiment, namespace, target, observe, parent }: Scope): void {
   const { ingress: domain } = observe;
   const pages = [
@@ -178,7 +187,7 @@ function createIngress({ name, experiment, namespace, target, observe, parent }:
         name: "observability",
         namespace: namespace.created,
         labels: labelsOf({ instance: experiment, name: "pages", component: "observability" }),
-        annotations: notAwaited, // an address may take minutes, and no run needs one
+        annotations: notAwaited, // Assigning an address can take minutes, and runs do not need one.
       },
       spec: {
         ingressClassName: target.ingressClass,

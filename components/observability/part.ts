@@ -21,57 +21,58 @@ import { shortHash } from "../kubernetes/short-hash.ts";
 import { configPath, dataPath } from "./names.ts";
 
 export interface ObservabilityArgs {
-  /** Experiment it watches; its name is the instance label. */
+  /** The name of the experiment, which is used as the instance label. */
   readonly experiment: string;
   readonly observe: Observe;
-  /** The conductor queries Prometheus, for the expressions of objectives and faults. @default false */
+  /** True if the conductor queries Prometheus to evaluate objectives or faults. @default false */
   readonly isAwaited?: boolean;
   readonly namespace: NamespaceHandle;
   readonly target: ClusterTarget;
 }
 
-/** Inputs that all parts share. */
+/** The inputs shared by all observability services. */
 export interface Scope extends ObservabilityArgs {
-  /** Resource names begin with it. */
+  /** The prefix of the Pulumi resource names. */
   readonly name: string;
   readonly parent: pulumi.Resource;
 }
 
-/** One program that watches: all that is needed to run it, and the traffic that it is allowed. */
+/** One observability service, such as Prometheus: the settings needed to run it, and its allowed traffic. */
 export interface Part extends Pick<PodTraffic, "ingress" | "egress"> {
-  /** Name of its Service, StatefulSet and image; its pod is `<name>-0`. */
+  /** The name of the Service, StatefulSet and image. The pod is `<name>-0`. */
   readonly name: string;
   readonly args: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
-  /** Content by path below the folder of its configuration. */
+  /** The contents of the configuration files, by path relative to the configuration folder. */
   readonly files: Readonly<Record<string, string>>;
   readonly ports: Readonly<Record<string, number>>;
-  /** Answers 200 when it serves. */
+  /** The HTTP endpoint that returns 200 when the service is ready. */
   readonly probe: { readonly path: string; readonly port: number };
-  /** Cores and bytes. */
+  /** The CPU request, in cores. `memory` is in bytes. */
   readonly cpu: number;
   readonly memory: number;
-  /** Bytes of its volume; without one its data goes with the pod. */
+  /** The size of the persistent volume, in bytes. If omitted, the data is lost when the pod is deleted. */
   readonly storage?: number;
-  /** The account it acts under; without one it has no token. */
+  /** The name of the pod's ServiceAccount. If omitted, no token is mounted. */
   readonly account?: pulumi.Input<string>;
   readonly dependsOn?: readonly pulumi.Resource[];
 }
 
-/** Labels of a part's pod. */
+/** Returns the labels that select an observability service's pod. */
 export const partSelector = (instance: string, part: string) =>
   selectorOf({ instance, name: part, component: "observability" });
 
 /**
- * Creates a part: its configuration, Service, NetworkPolicy and a StatefulSet of one pod. Four objects.
+ * Creates the four objects of an observability service: a ConfigMap, a Service, a NetworkPolicy and a single-pod
+ * StatefulSet.
  *
- * @returns the StatefulSet: done means the part serves
+ * @returns the StatefulSet, which is ready when the service accepts requests
  */
 export function createPart(scope: Scope, part: Part): k8s.apps.v1.StatefulSet {
   const { name, experiment, namespace, target, parent } = scope;
   const owner = { instance: experiment, name: part.name, component: "observability" };
   const program = new Program({ name: `${name}-${part.name}`, owner, namespace, opts: { parent } });
-  // Keys of a ConfigMap hold no slash: `a/b` is kept as `a.b` and mounted as `a/b`.
+  // ConfigMap keys cannot contain slashes, so `a/b` is stored as `a.b` and mounted as `a/b`.
   const items = Object.keys(part.files).map((path) => ({ key: path.replaceAll("/", "."), path }));
   const data = Object.fromEntries(items.map(({ key, path }) => [key, part.files[path] ?? ""]));
   const config = program.configMap("config", part.name, data);
@@ -93,7 +94,7 @@ export function createPart(scope: Scope, part: Part): k8s.apps.v1.StatefulSet {
     {
       service: program.service("service", part.name, { ports: servicePorts(part.ports) }),
       pod,
-      // Another configuration is another pod: none of the parts reads its files again by itself.
+      // None of the services reloads its configuration, so this hash restarts the pod when a file changes.
       annotations: { "orrery.dev/configuration": shortHash(part.files, 12) },
       volumes:
         part.storage === undefined

@@ -5,13 +5,13 @@ import type { ScrapeJob } from "./names.ts";
 const tokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 /**
- * The configuration of Prometheus: one job for each kind of pod it reads, and three for the kubelets.
+ * Returns the Prometheus configuration, with one job for each kind of pod and three jobs for the kubelets.
  *
- * Pods are found through the cluster's DNS, nodes through the conductor: Debian's Prometheus has no discovery through
- * the API server, and this way Prometheus need not be allowed to read pods.
+ * Pods are discovered through the cluster's DNS, and nodes through the conductor. Debian's build of Prometheus lacks
+ * Kubernetes service discovery, and this way Prometheus needs no permission to read pods.
  *
- * @param namespace Where the pods are, and whose containers are kept
- * @param nodes URL of the list of kubelets, in the format of Prometheus's HTTP discovery
+ * @param namespace The namespace of the pods. Container metrics from other namespaces are dropped.
+ * @param nodes The URL of the list of kubelets, in the format of Prometheus's HTTP service discovery
  */
 export function prometheusConfig(namespace: string, jobs: readonly ScrapeJob[], nodes: string): string {
   return stringify(
@@ -27,7 +27,10 @@ export function prometheusConfig(namespace: string, jobs: readonly ScrapeJob[], 
   );
 }
 
-/** The pods behind a Service's port; the first word of a pod's name in the DNS is the `pod` label. */
+/**
+ * Returns the job that scrapes the pods behind a Service port. The first segment of a pod's DNS name becomes the `pod`
+ * label.
+ */
 function podJob(namespace: string, { name, service, portName, path, honorLabels }: ScrapeJob) {
   return {
     job_name: name,
@@ -47,11 +50,12 @@ function podJob(namespace: string, { name, service, portName, path, honorLabels 
 const memoryGauges = "container_memory_(.*_bytes|rss|cache|swap|mapped_file)";
 
 /**
- * Every container of the namespace, and the node as a whole (`id="/"`), from the cAdvisor in each kubelet.
+ * Returns the jobs that scrape each kubelet's cAdvisor for the namespace's containers and for the whole node
+ * (`id="/"`).
  *
- * cAdvisor timestamps its samples. Rates need these timestamps, but Prometheus never marks such series stale, so the memory
- * of a killed container would be added to that of its replacement for five minutes. A second job therefore reads the memory
- * gauges without the timestamps, and stores them under the name of the first.
+ * cAdvisor timestamps its samples. Rates need these timestamps, but Prometheus never marks such series stale, so the
+ * memory of a killed container would be added to that of its replacement for five minutes. A second job therefore reads
+ * the memory gauges without the timestamps, and stores them under the name of the first.
  */
 function containerJobs(namespace: string, nodes: string) {
   const cadvisor = { metrics_path: "/metrics/cadvisor", ...kubelets(nodes) };
@@ -68,7 +72,7 @@ function containerJobs(namespace: string, nodes: string) {
   ];
 }
 
-/** CPU and memory of each node, as the kubelet counts them. */
+/** Returns the job that scrapes each node's CPU and memory usage from its kubelet. */
 function nodesJob(nodes: string) {
   return {
     job_name: "nodes",
@@ -78,11 +82,15 @@ function nodesJob(nodes: string) {
   };
 }
 
-/** Kubelets serve under certificates of their own making almost everywhere, so those are not checked. */
+/**
+ * Returns the common settings for scraping kubelets. Most kubelets use self-signed certificates, so TLS verification is
+ * disabled.
+ */
 const kubelets = (nodes: string) => ({
   scheme: "https",
   authorization: { credentials_file: tokenFile },
   tls_config: { insecure_skip_verify: true },
-  // The first request fails if the conductor starts after Prometheus, and no container has metrics until the next one.
+  // Refresh often: the first request fails if the conductor starts after Prometheus, and container metrics are missing
+  // until the next one.
   http_sd_configs: [{ url: nodes, refresh_interval: "5s" }],
 });

@@ -1,7 +1,10 @@
 import { memberJobs, membersRead as membersReadName } from "../../schema/results/telemetry-files.ts";
 import type { Series } from "../../schema/systems/system.ts";
 
-/** True for each pod of a network whose own metrics could be read; the jobs are named after the system. */
+/**
+ * Returns a query that yields 1 for each member whose metrics were scraped successfully. The scrape jobs are named
+ * after the system.
+ */
 export const membersRead = (system: string) => ({
   name: membersReadName,
   query: `max by (pod) (up{job=~"${memberJobs(system)}"})`,
@@ -9,7 +12,7 @@ export const membersRead = (system: string) => ({
 
 const containers = 'container!="",container!="POD"';
 
-/** Series of every experiment, whatever its network: the use of its pods and nodes. */
+/** The series that every experiment records: the resource usage of its pods and nodes. */
 export const usageSeries: readonly Series[] = [
   {
     name: "pod_cpu_cores",

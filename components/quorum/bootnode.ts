@@ -8,10 +8,10 @@ import { agentInstaller, agentPath, clientImage, identityPath, runPath, type Sco
 
 const label = "quorum-bootnode";
 
-/** Labels that select the bootnode's pod. */
+/** Returns the labels that select the bootnode's pod. */
 export const bootnodeSelector = (instance: string) => selectorOf({ instance, name: label, component: "network" });
 
-/** A bootnode behind an address that stays: five objects, 20m of CPU and 64Mi. */
+/** Creates a bootnode with a stable address. It consists of five objects and requests 20m CPU and 64Mi memory. */
 export function createBootnode(scope: Scope): void {
   const { name, args, nodes, parent } = scope;
   const program = networkProgram(`${name}-bootnode`, label, args, parent);
@@ -54,7 +54,7 @@ export function createBootnode(scope: Scope): void {
   program.allow("traffic", {
     ingress: [
       { from: [pods(nodes.selector)], ports: udp(ports.discovery) },
-      { from: [addresses(args.target.apiServerCidr)], ports: tcp(ports.agent) }, // probes
+      { from: [addresses(args.target.apiServerCidr)], ports: tcp(ports.agent) }, // Health probes.
     ],
     egress: [toDns, { to: [pods(nodes.selector)], ports: udp(ports.p2p) }],
   });

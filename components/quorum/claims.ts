@@ -9,10 +9,13 @@ import { claimSpec } from "../kubernetes/pod.ts";
 import { claimOf, hostOf, type QuorumMember } from "./quorum-plan.ts";
 import type { Scope } from "./scope.ts";
 
-/** A node and the claim of its volume, by the name in Kaleido's manifests. */
+/** A node's ordinal and the name of its dedicated claim, which follows Kaleido's manifests. */
 export type OwnClaim = ReturnType<typeof createClaim>;
 
-/** The claim of a node with a set of its own: on the cluster's storage, or on a volume of its own if the network has such. */
+/**
+ * Creates the claim of a node that has its own StatefulSet. It uses the cluster's storage, or a local volume if
+ * `network.volumes` is set.
+ */
 export function createClaim(scope: Scope, { ordinal }: Pick<QuorumMember, "ordinal">) {
   const { name, args, network, nodes, parent } = scope;
   const size = formatBytes(network.storage);
@@ -25,15 +28,16 @@ export function createClaim(scope: Scope, { ordinal }: Pick<QuorumMember, "ordin
     return { ordinal, name: claim.metadata.name };
   }
   if (isOwned(scope, ordinal)) {
-    // Pulumi would delete the claim with its data if the resource were gone or of another type.
+    // Pulumi would delete the claim and its data if this resource were removed or changed its type.
     const claim = new k8s.core.v1.PersistentVolumeClaim(
       `${name}-claim-${ordinal}`,
       { metadata, spec: claimSpec(size, args.target.storageClass) },
-      { parent, retainOnDelete: true, ignoreChanges: ["spec"] }, // the program that deploys it lets it grow
+      // The deploying program resizes the claim outside Pulumi.
+      { parent, retainOnDelete: true, ignoreChanges: ["spec"] },
     );
     return { ordinal, name: claim.metadata.name };
   }
-  // A patch takes up the claim of a node that returns, and leaves that of a node that goes.
+  // A patch adopts the existing claim of a node that rejoins, and keeps the claim of a node that is removed.
   const claim = new k8s.core.v1.PersistentVolumeClaimPatch(
     `${name}-claim-${ordinal}`,
     {
@@ -45,12 +49,12 @@ export function createClaim(scope: Scope, { ordinal }: Pick<QuorumMember, "ordin
   return { ordinal, name: claim.metadata.apply(({ name }) => name ?? claimOf(ordinal)) };
 }
 
-/** True for a claim that a version up to December 2026 has made: the stack owns it. */
+/** Returns true if the stack owns the claim, which is the case for claims created by versions up to December 2026. */
 const isOwned = ({ args, network }: Scope, ordinal: number): boolean =>
   network.volumes === undefined &&
   (args.deployed?.claims ?? []).some(({ name, isPatched }) => name === claimOf(ordinal) && !isPatched);
 
-/** Keeps the claims of nodes that leave, where the stack owns them. */
+/** Keeps the stack-owned claims of nodes that are removed from the network. */
 export function keepClaims(scope: Scope): void {
   const most = scope.args.deployed?.claims.length ?? 0;
   for (let ordinal = scope.members.length; ordinal < most; ordinal++) {
@@ -58,16 +62,19 @@ export function keepClaims(scope: Scope): void {
   }
 }
 
-/** No StorageClass has this name: volume and claim find each other by it, as in Kaleido's manifests. */
+/**
+ * Returns the names for a node's local volume. No such StorageClass exists: the name only binds the claim to the
+ * volume, as in Kaleido's manifests.
+ */
 const ownVolume = (namespace: string, ordinal: number) => ({
   name: `${namespace}-qdata-${ordinal + 1}`,
   storageClass: `${namespace}-node-${ordinal + 1}`,
 });
 
 /**
- * Volumes of the network's own, one for each node: a folder of a Kubernetes node, which is there already and outlives the
- * volume. Not `hostPath`, which Kaleido's manifests have: there a pod that is not root could not write, because the kubelet
- * gives only `local` folders the pod's group.
+ * Creates one local PersistentVolume per member if `network.volumes` is set. Each uses an existing directory on a
+ * Kubernetes node, which outlives the volume. Kaleido's manifests use `hostPath`, but a non-root pod could not write to
+ * that, because the kubelet applies `fsGroup` only to `local` volumes.
  */
 export function createVolumes(
   name: string,
@@ -78,7 +85,7 @@ export function createVolumes(
   const { volumes, storage } = network;
   if (volumes === undefined) return [];
   const labels = labelsOf({ instance, name: "quorum", component: "network" });
-  // They were below the network once, and were then left behind with the namespace.
+  // In stacks from earlier versions, the volumes are children of the network component.
   const aliases = [{ parent: pulumi.createUrn(name, "orrery:quorum:QuorumNetwork", opts.parent) }];
   return Array.from({ length: podCount(network) }, (_, ordinal) => {
     const own = ownVolume(namespace, ordinal);

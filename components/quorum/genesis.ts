@@ -1,30 +1,30 @@
 import { concat, encodeRlp, toQuantity } from "ethers/utils";
 import { type QuorumSection, weiOf } from "../../schema/systems/quorum-network.ts";
 
-/** Inputs of the first block. */
+/** The inputs of the genesis block. */
 export interface GenesisArgs {
   readonly network: Pick<
     QuorumSection,
     "client" | "consensus" | "chainId" | "blockPeriod" | "gasLimit" | "allocations"
   >;
-  /** Addresses of the nodes that make the first blocks. */
+  /** The addresses of the initial validators. */
   readonly validators: readonly string[];
   /** Addresses of the drivers' accounts. */
   readonly accounts: readonly string[];
 }
 
-/** A thousand million ether, as quorum-tools gave its accounts. */
+/** The initial balance of each account: one billion ether, as in quorum-tools. */
 const accountWei = 10n ** 27n;
 const zeros = (bytes: number): string => `0x${"00".repeat(bytes)}`;
 const vanity = zeros(32);
 const cliqueSeal = zeros(65);
 const epoch = 30_000;
 /**
- * GoQuorum proposes an empty block before one with what is in the pool. Where blocks come late, as on a busy machine, the
- * empty one would always be first and no transaction would ever get through; so it is held back for the other one.
+ * The extra delay for empty blocks. GoQuorum proposes an empty block before a block with pending transactions. If
+ * blocks are late, as on a busy machine, the empty block would always win and no transaction would ever be included.
  */
 const holdBackSeconds = 1;
-/** `critical byzantine fault tolerance`, by which blocks of IBFT and QBFT are known (EIP-650). */
+/** The `mixHash` that identifies IBFT and QBFT blocks (EIP-650). It ends in "byzantine fault tolerance" in ASCII. */
 const istanbulDigest = "0x63746963616c2062797a616e74696e65206661756c7420746f6c6572616e6365";
 const forks = [
   "homesteadBlock",
@@ -38,7 +38,7 @@ const forks = [
   "berlinBlock",
 ];
 
-/** The genesis document `geth init` takes, the same bytes for the same input. */
+/** Returns the genesis file for `geth init`. The same input always gives the same bytes. */
 export function genesisDocument(args: GenesisArgs): string {
   const { network } = args;
   const genesis = {
@@ -71,9 +71,9 @@ function engine({ consensus, blockPeriod }: GenesisArgs["network"]): Record<stri
         [consensus]: {
           epochlength: epoch,
           blockperiodseconds: period,
-          requesttimeoutseconds: 2 * period + 2, // a round must outlast a block
+          requesttimeoutseconds: 2 * period + 2, // A round must last longer than the block period.
           ...(consensus === "qbft" ? { emptyblockperiodseconds: period + holdBackSeconds } : {}),
-          policy: 0, // round robin
+          policy: 0, // Round-robin proposer selection.
           ceil2Nby3Block: 0,
         },
       };
@@ -84,7 +84,10 @@ function engine({ consensus, blockPeriod }: GenesisArgs["network"]): Record<stri
   }
 }
 
-/** Each consensus keeps its first validators in another field of the block. */
+/**
+ * Encodes the initial validators for the genesis block's `extraData` field, whose format depends on the consensus
+ * algorithm.
+ */
 export function extraData(consensus: QuorumSection["consensus"], validators: readonly string[]): string {
   const sorted = validators.map((address) => address.toLowerCase()).sort();
   switch (consensus) {

@@ -4,35 +4,36 @@ import { computeAddress } from "ethers/transaction";
 import { memberKey } from "../kubernetes/identity.ts";
 
 /**
- * The groups whose keys a quorum network has. Key number n of a group is HKDF-SHA256 (RFC 5869) of the group's key with
- * the salt `orrery/v1` and the info `<group>/<n>/secp256k1`: 32 bytes that are a private key of secp256k1. Nodes derive
- * theirs from `node`, the bootnode from `bootnode`, drivers from `account`, the web app from `racecourse`; private-transaction
- * managers have X25519 keys of the group `ptm`. One of 2^128 such values is no private key; it is refused.
+ * The key groups of a quorum network. Key n of a group is a 32-byte secp256k1 private key, derived with HKDF-SHA256
+ * (RFC 5869) from the group key, the salt `orrery/v1` and the info `<group>/<n>/secp256k1`. Nodes use the group `node`,
+ * the bootnode `bootnode`, drivers `account`, and the web app `racecourse`. Private transaction managers use X25519
+ * keys from the group `ptm`. About one in 2^128 derived values is not a valid private key and is rejected.
  *
- * A node's key is the first of `secp256k1`, `secp256k1/1`, `secp256k1/2`, ... whose address begins with six decimal
- * digits. GoQuorum 22.7.4 with QBFT orders validators by bytes while it runs, but by checksummed text those it reads
- * from its database when it starts (consensus/istanbul/backend: StartQBFTConsensus and snapshot.go); where `F` and `d`
- * decide, a restarted node expects other proposers and every few blocks need another round. Digits have one order.
+ * A node uses the first of `secp256k1`, `secp256k1/1`, `secp256k1/2`, ... whose address starts with six decimal digits.
+ * This works around a bug in GoQuorum 22.7.4 with QBFT: it sorts validators by bytes at run time, but by checksummed
+ * string when it loads them from its database (consensus/istanbul/backend: StartQBFTConsensus and snapshot.go). If the
+ * orders differ, as for `F` and `d`, a restarted node expects the wrong proposers, and some blocks need an extra round.
+ * Digits sort the same way in both orders.
  */
 export const keyGroups = ["node", "bootnode", "account", "ptm", "racecourse"] as const;
 export type KeyGroup = (typeof keyGroups)[number];
 
-/** The key of each group: 32 bytes in hex, unless told otherwise. */
+/** The key of each group. By default, each key is a string of 32 bytes in hex. */
 export type GroupKeys<Key = string> = Readonly<Record<KeyGroup, Key>>;
 
 export const keysBy = <Key>(keyOf: (group: KeyGroup) => Key): GroupKeys<Key> =>
   Object.fromEntries(keyGroups.map((group) => [group, keyOf(group)])) as GroupKeys<Key>;
 
-/** The public half of a key; nothing else leaves the place where it is derived. */
+/** The public key and address of a key pair. The private key never leaves the process that derives it. */
 export interface PublicIdentity {
-  /** Uncompressed public key without its first byte, 64 bytes in hex: the id of a node in an enode URL. */
+  /** The uncompressed public key without its prefix byte, 64 bytes in hex. It is the node ID in an enode URL. */
   readonly publicKey: string;
   /** Account and validator address, with its checksum (EIP-55). */
   readonly address: string;
 }
 
 /**
- * The public half of key number `ordinal` of a group.
+ * Returns the public identity of key number `ordinal` in a group.
  *
  * @param groupKeyHex The group's key, 32 bytes in hex.
  */
@@ -40,7 +41,7 @@ export function identityOf(groupKeyHex: string, group: string, ordinal: number):
   return publicOf(memberKey(groupKeyHex, group, ordinal, purposeOf(groupKeyHex, group, ordinal)));
 }
 
-/** Purpose that key number `ordinal` of a group is derived for: the end of its info. */
+/** Returns the last part of the HKDF info for key number `ordinal` in a group, such as `secp256k1/2`. */
 export function purposeOf(groupKeyHex: string, group: string, ordinal: number): string {
   for (let attempt = 0; ; attempt++) {
     const purpose = attempt === 0 ? "secp256k1" : `secp256k1/${attempt}`;
@@ -54,12 +55,15 @@ function publicOf(privateKeyHex: string): PublicIdentity {
   return { publicKey: publicKey.slice("0x04".length), address: computeAddress(publicKey) };
 }
 
-/** The public halves of the first `count` keys of a group. */
+/** Returns the public identities of the first `count` keys in a group. */
 export function identitiesOf(groupKeyHex: string, group: string, count: number): PublicIdentity[] {
   return Array.from({ length: count }, (_, ordinal) => identityOf(groupKeyHex, group, ordinal));
 }
 
-/** Replaces the root secret where all keys come from the seed: 32 bytes in hex that anybody can derive. */
+/**
+ * Derives a root secret (32 bytes in hex) from the seed, for deterministic networks. It is not confidential, because
+ * anyone with the seed can compute it.
+ */
 export function deterministicRoot(seed: number): string {
   return createHash("sha256").update(`orrery/v1/deterministic/${seed}`).digest("hex");
 }

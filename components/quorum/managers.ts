@@ -20,19 +20,27 @@ const managerSocket = `${managerPath}/tm.ipc`;
 type Privacy = Exclude<QuorumSection["privacy"], "none">;
 type Container = k8s.types.input.core.v1.Container;
 
-/** Address of the manager in a node's pod: Constellation's interface has only a socket. */
+/**
+ * Returns the address at which a node reaches its private transaction manager. Constellation supports only a Unix
+ * socket.
+ */
 export function managerOf(privacy: Privacy): string {
   return privacy === "constellation" ? managerSocket : `http://127.0.0.1:${ports.ptmNode}`;
 }
 
-/** The private-transaction manager beside the node, if there is one; it keeps its payloads on the node's volume. */
+/**
+ * Returns the private transaction manager sidecar, if privacy is enabled. It stores its payloads on the node's volume.
+ */
 export function managerContainers(scope: Scope, ownSetOf: number | undefined): Container[] {
   const { privacy } = scope.network;
   if (privacy === "none") return [];
   return [scope.tessera ? tesseraContainer(scope) : standInContainer(scope, privacy, ownSetOf)];
 }
 
-/** Init containers that write Tessera's configuration and keys; the stand-in derives its own. */
+/**
+ * Returns the init container that writes Tessera's configuration and keys. The stub manager derives its keys itself and
+ * needs none.
+ */
 export function managerInitContainers({ args, tessera }: Scope, ownSetOf: number | undefined): Container[] {
   if (!tessera) return [];
   return [
@@ -64,13 +72,17 @@ export function managerVolumes(
 ): k8s.types.input.core.v1.Volume[] {
   if (identity === undefined) return [];
   return [
-    { name: "ptm", emptyDir: { ...(tessera ? { medium: "Memory" } : {}), sizeLimit: "1Mi" } }, // Tessera's key is in it
+    // This volume holds Tessera's private key.
+    { name: "ptm", emptyDir: { ...(tessera ? { medium: "Memory" } : {}), sizeLimit: "1Mi" } },
     secretVolume("ptm-identity", identity.metadata.name),
     ...(tessera ? [{ name: "ptm-tmp", emptyDir: { sizeLimit: "64Mi" } }] : []),
   ];
 }
 
-/** A JVM: it starts in half a minute or so and takes what it is given, so its heap is bounded. */
+/**
+ * Returns the Tessera container. The JVM needs about 30 seconds to start and would use all available memory, so its
+ * heap is limited.
+ */
 function tesseraContainer({ args }: Scope): Container {
   return containerOf({
     name: "ptm",
@@ -93,7 +105,7 @@ function tesseraContainer({ args }: Scope): Container {
 const upcheck = { path: "/upcheck", port: "ptm-client" };
 const managerPorts = containerPorts({ "ptm-peer": ports.ptmPeer, "ptm-client": ports.ptmClient });
 
-/** nodes/ptm, which speaks the interface of either manager. */
+/** Returns the container of nodes/ptm, a stub that implements both the Tessera and the Constellation API. */
 function standInContainer({ args }: Scope, privacy: Privacy, ownSetOf: number | undefined): Container {
   return containerOf({
     name: "ptm",

@@ -29,7 +29,7 @@ import {
 
 const genesisPath = "/etc/orrery/genesis";
 
-/** Objects that the pods mount. */
+/** The Secrets, ConfigMaps and Service that the node pods use. */
 export interface NodeParts {
   readonly identity: k8s.core.v1.Secret;
   readonly managerIdentity: k8s.core.v1.Secret | undefined;
@@ -38,7 +38,9 @@ export interface NodeParts {
   readonly service: k8s.core.v1.Service;
 }
 
-/** The StatefulSets of the nodes: one of all with a claim template, or one for each with a claim of its own. */
+/**
+ * Creates the nodes' StatefulSets: either a single one with a claim template, or one per node with a dedicated claim.
+ */
 export function createNodes(scope: Scope, parts: NodeParts): k8s.apps.v1.StatefulSet[] {
   const { args, network, members, nodes } = scope;
   const { service } = parts;
@@ -49,7 +51,7 @@ export function createNodes(scope: Scope, parts: NodeParts): k8s.apps.v1.Statefu
   }
   keepClaims(scope);
   return members.map((member) => {
-    // No pod may fit the selector of two sets.
+    // The selectors of different StatefulSets must not overlap.
     const own = nodes.only({ "orrery.dev/ordinal": String(member.ordinal) });
     const pod = podSpec(scope, parts, createClaim(scope, member));
     return own.members(`node-${member.ordinal}`, member.set, { service, replicas: 1, pod });
@@ -58,14 +60,14 @@ export function createNodes(scope: Scope, parts: NodeParts): k8s.apps.v1.Statefu
 
 function podSpec(scope: Scope, parts: NodeParts, claim?: OwnClaim): k8s.types.input.core.v1.PodSpec {
   const spec = {
-    terminationGracePeriodSeconds: 20, // geth writes what it holds in memory
+    terminationGracePeriodSeconds: 20, // geth needs time to flush its state to disk.
     topologySpreadConstraints: spreadOverNodes(scope.nodes.selector),
     initContainers: [agentInstaller(scope), ...managerInitContainers(scope, claim?.ordinal)],
     containers: [nodeContainer(scope, claim), ...managerContainers(scope, claim?.ordinal)],
     volumes: [
       ...(claim === undefined ? [] : [{ name: dataVolume, persistentVolumeClaim: { claimName: claim.name } }]),
       { name: "agent", emptyDir: { sizeLimit: "64Mi" } },
-      { name: "run", emptyDir: { medium: "Memory", sizeLimit: "1Mi" } }, // private keys, never on a disk
+      { name: "run", emptyDir: { medium: "Memory", sizeLimit: "1Mi" } }, // Private keys must never be written to disk.
       secretVolume("identity", parts.identity.metadata.name),
       { name: "network", configMap: { name: parts.network.metadata.name } },
       { name: "genesis", configMap: { name: parts.genesis.metadata.name } },

@@ -15,13 +15,16 @@ import type { StoredData } from "../kubernetes/stored-data.ts";
 import { genesisDocument } from "./genesis.ts";
 import { type GroupKeys, identitiesOf, identityOf } from "./keys.ts";
 
-/** Headless Service of the nodes, and their StatefulSet where there is one: then node n is the pod `quorum-<n>`. */
+/**
+ * The name of the nodes' headless Service. In the `one-set` layout, it also names the StatefulSet, and node n is the
+ * pod `quorum-<n>`.
+ */
 export const setName = "quorum";
-/** ConfigMap with the files that all nodes read again when they change. */
+/** The name of the ConfigMap with the network files, which all nodes reload when they change. */
 export const documentName = `${setName}-network`;
-/** Service of the bootnode, by the name in Kaleido's manifests. */
+/** The name of the bootnode's Service, as in Kaleido's manifests. */
 export const bootnodeService = "bootnode-service";
-/** Service of all nodes together, likewise. */
+/** The name of the Service that balances across all nodes, as in Kaleido's manifests. */
 export const nodeService = "node-service";
 export const ports = {
   rpc: 8545,
@@ -31,16 +34,19 @@ export const ports = {
   discovery: 30301,
   agent: 8080,
   metrics: 6060,
-  /** Ports of private-transaction managers: among themselves, for clients, and for the node of the same pod. */
+  /** The private transaction manager's ports: for other managers, for clients, and for the node in the same pod. */
   ptmPeer: 9000,
   ptmClient: 9080,
   ptmNode: 9101,
 } as const;
 
-/** A node of the network: the StatefulSet it belongs to, its pod, and the name that follows the pod wherever it starts. */
+/** A node of the network, with its StatefulSet, its pod and its stable DNS name. */
 export type QuorumMember = ReturnType<typeof membersOf>[number];
 
-/** The nodes of a network in a namespace. Kaleido's manifests count their sets from 1, ours count pods from 0. */
+/**
+ * Returns the nodes of a network. Per-node StatefulSets are numbered from 1, as in Kaleido's manifests, but ordinals
+ * start at 0.
+ */
 export function membersOf(network: QuorumSection, namespace: string) {
   const validators = validatorsIn(network);
   const [, secondSide] = sidesOf(validators);
@@ -56,10 +62,10 @@ export function membersOf(network: QuorumSection, namespace: string) {
   });
 }
 
-/** The files all nodes read, with public keys and addresses only, and the nodes. */
+/** The files that all nodes read, and the list of nodes. They contain only public keys and addresses. */
 export type Documents = ReturnType<typeof documentsOf>;
 
-/** Derives what is public of a network from its keys. */
+/** Derives a network's public configuration files from its keys. */
 export function documentsOf(network: QuorumSection, namespace: string, keys: GroupKeys) {
   const { client, consensus, chainId, blockPeriod: blockPeriodMs, gasLimit, privacy } = network;
   const { p2p, raft, rpc, ws, metrics, discovery: port } = ports;
@@ -79,10 +85,10 @@ export function documentsOf(network: QuorumSection, namespace: string, keys: Gro
     return { ordinal: member.ordinal, url: managerUrl(member), publicKey: member.managerKey };
   });
   return {
-    // These two stay as the chain began, with the number of nodes that began it.
+    // The genesis block and the initial node count never change after the chain is created.
     genesis: genesisDocument({ network, validators, accounts }),
     origin: `${JSON.stringify({ members: members.length })}\n`,
-    // Nodes read the next two again when they change.
+    // Nodes reload `network` and `managers` when they change.
     network: text({
       client,
       consensus,
@@ -100,16 +106,19 @@ export function documentsOf(network: QuorumSection, namespace: string, keys: Gro
 
 const text = (document: object): string => `${JSON.stringify(document, null, 2)}\n`;
 
-/** The web app's accounts: one deploys, the others play. Where gas costs something they need a balance. */
+/**
+ * Returns the number of web app accounts: one to deploy the contract and one per player. They need a balance if gas is
+ * not free.
+ */
 const racecourseAccounts = ({ racecourse }: QuorumSection): number =>
   racecourse === undefined ? 0 : racecourse.players + 1;
 
-/** Address at which other managers reach the one of a node. */
+/** Returns the URL at which other private transaction managers reach this node's manager. */
 export const managerUrl = ({ host }: QuorumMember): string => `http://${host}:${ports.ptmPeer}`;
 
 /**
- * Fields of the experiment that the first block is made from, except its validators, since later ones are voted in, and
- * their values. Where all keys come from the seed, another seed makes another chain too.
+ * Returns the experiment settings that determine the genesis block, by field path. Validators are excluded because more
+ * can be voted in later. The seed is included if the keys are derived from it.
  */
 function firstBlock(network: QuorumSection, seed: number): Record<string, string> {
   const { client, consensus, chainId, blockPeriod, gasLimit, allocations, accounts, deterministic } = network;
@@ -126,24 +135,27 @@ function firstBlock(network: QuorumSection, seed: number): Record<string, string
   };
 }
 
-/** A name for the chain of a first block. */
+/** Returns a short hash that identifies a chain by its genesis settings. */
 export const chainOf = (network: QuorumSection, seed: number): string => shortHash(firstBlock(network, seed));
 
-/** The same of versions up to December 2026, which hashed other text. */
+/** Returns the chain hash as computed by versions up to December 2026, which hashed a different representation. */
 function earlierChainOf(network: QuorumSection, seed: number): string {
   const { client, consensus, chainId, blockPeriod, gasLimit, allocations, accounts, deterministic } = network;
   const root = deterministic ? seed : null;
   return shortHash([client, consensus, chainId, blockPeriod, gasLimit, allocations, accounts, root]);
 }
 
-/** Name of the ConfigMap with the first block of a chain. */
+/** Returns the name of the ConfigMap with a chain's genesis block. */
 export const genesisName = (chain: string): string => `${setName}-genesis-${chain}`;
 
-/** The name under which this chain is deployed; its first block may list fewer validators than there are now. */
+/**
+ * Returns the hash under which this chain is already deployed, if any. Its genesis block may list fewer validators than
+ * the network has now.
+ */
 export const deployedChain = ({ configMaps }: Deployed, network: QuorumSection, seed: number): string | undefined =>
   [earlierChainOf(network, seed), chainOf(network, seed)].find((chain) => configMaps[genesisName(chain)] !== undefined);
 
-/** Tells what a network without a record was made with from the files that its nodes read. */
+/** Infers the settings of a deployed network from its configuration files, for deployments that have no data record. */
 function madeAs(deployed: Deployed, network: QuorumSection, seed: number): Record<string, string> {
   const files = deployed.configMaps[documentName];
   if (files === undefined) return {};
@@ -170,9 +182,10 @@ function madeAs(deployed: Deployed, network: QuorumSection, seed: number): Recor
 }
 
 /**
- * A chain stays with its first block, private transactions with the program that keeps their payloads.
+ * Returns the volumes of a quorum network and the settings that their data depends on. The chain depends on its genesis
+ * block, and private transactions depend on the manager that stores their payloads.
  *
- * @param pulls true where images of public registries can run
+ * @param pulls True if the cluster can pull images from public registries
  */
 export function quorumData(network: QuorumSection, seed: number, pulls: boolean): StoredData {
   const { layout, nodes, privacy, storage, twins, volumes } = network;
@@ -201,14 +214,14 @@ export function quorumData(network: QuorumSection, seed: number, pulls: boolean)
   };
 }
 
-/** Claim of a node with a set of its own, by the name in Kaleido's manifests. */
+/** Returns the claim name of a node that has its own StatefulSet, as in Kaleido's manifests. */
 export const claimOf = (ordinal: number): string => `node-${ordinal + 1}-pv-claim`;
 
-/** Kubernetes node that has a node's folder, where the network has volumes of its own. */
+/** Returns the Kubernetes node that holds a member's data directory, if `network.volumes` is set. */
 export const hostOf = ({ hosts }: NonNullable<QuorumSection["volumes"]>, ordinal: number): string =>
   hosts[ordinal % hosts.length] ?? "";
 
-/** URL under which other nodes know a member (EIP-778's predecessor: public key, host and ports). */
+/** Returns a member's enode URL, which contains its public key, host and ports. */
 export function enodeOf(
   consensus: QuorumSection["consensus"],
   { host, publicKey }: Documents["members"][number],

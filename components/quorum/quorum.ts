@@ -40,14 +40,14 @@ import type { Scope } from "./scope.ts";
 import { tesseraDocument } from "./tessera.ts";
 
 /**
- * An Ethereum network: nodes that agree on blocks, a bootnode, and private-transaction managers if asked for.
+ * An Ethereum network: consensus nodes, a bootnode and optional private transaction managers.
  *
- * It creates: a StatefulSet of the nodes with a volume each, its headless Service and one for all nodes together, the
- * network's document, the first block, the Secrets of nodes, managers and drivers, a PodDisruptionBudget that keeps
- * enough validators, a NetworkPolicy, the bootnode and the web app with what they need. About twenty objects for any
- * size.
- * Cost: per node the CPU, memory and volume of the experiment's `network` section; with private transactions 50m of CPU
- * and 160Mi more, 512Mi with Tessera itself; 20m and 64Mi for the bootnode.
+ * It creates about twenty objects, regardless of size: a StatefulSet with a volume per node, its headless Service, a
+ * Service for all nodes, ConfigMaps with the network files and the genesis block, Secrets for nodes, managers and
+ * drivers, a PodDisruptionBudget that keeps a quorum of validators, a NetworkPolicy, and the objects of the bootnode
+ * and the web app.
+ * Cost per node: the CPU, memory and storage in the experiment's `network` section. Private transactions add 50m CPU
+ * and 160Mi per node (512Mi with Tessera). The bootnode needs 20m and 64Mi.
  *
  * ```ts
  * const network = new QuorumNetwork("network", {experiment, target, namespace, rootSecret,
@@ -81,7 +81,8 @@ export class QuorumNetwork extends pulumi.ComponentResource {
     const service = createServices(scope);
     if (hasBootnode(network)) createBootnode(scope);
     const sets = createNodes(scope, { identity, managerIdentity, network: document, genesis, service });
-    // By how many may go, not by how many must stay: observers that stay keep no chain going.
+    // The budget uses `maxUnavailable`, because `minAvailable` would count observers, which do not contribute to the
+    // quorum.
     const validators = validatorsOf(network);
     nodes.disruptionBudget("quorum", setName, { maxUnavailable: validators - quorumOf(network.consensus, validators) });
     allowTraffic(scope);
@@ -90,7 +91,8 @@ export class QuorumNetwork extends pulumi.ComponentResource {
     this.handle = {
       system: "quorum",
       namespace: args.namespace.created,
-      endpoints: pulumi.unsecret(documents).apply((made) => endpointsOf(network, made)), // public keys only
+      // The endpoints contain only public keys.
+      endpoints: pulumi.unsecret(documents).apply((made) => endpointsOf(network, made)),
       podSelector: nodes.selector,
       credentials: credentials.metadata.name,
       servicePorts: [ports.rpc, ports.ws, ...(managerIdentity === undefined ? [] : [ports.ptmClient])],
@@ -109,14 +111,17 @@ export class QuorumNetwork extends pulumi.ComponentResource {
   }
 }
 
-/** The experiment's author should know what carries the private transactions; results say it as well. */
+/** Warns if a stub replaces Tessera. The run's results report this too. */
 function warnOfStandIn({ args, network, tessera, parent }: Scope): void {
   if (network.privacy !== "tessera" || tessera) return;
   const reason = "private transactions go through nodes/ptm, a stub with Tessera's interface";
   pulumi.log.warn(`${reason}: target ${args.target.name} has no image of Tessera.`, parent);
 }
 
-/** Kubernetes would refuse an address of another range too, but only when most of the network is there. */
+/**
+ * Checks that fixed Service addresses are in the cluster's Service range. Kubernetes would reject them too, but only
+ * after most of the network is deployed.
+ */
 function requireAddresses(name: string, { experiment: { network }, target }: NetworkArgs<"quorum">): void {
   const [range = "", bits] = target.serviceCidr.split("/");
   const services = new BlockList();
@@ -158,12 +163,15 @@ const endpointsOf = (network: QuorumSection, { members }: Documents) =>
     },
   }));
 
-/** Named and changed in place: nodes read it again by themselves, so a longer list rolls nobody. */
+/**
+ * Creates the ConfigMap with the network files. It has a fixed name and is updated in place. Nodes reload it, so adding
+ * nodes restarts no pods.
+ */
 function createDocument(
   { network, members, nodes, tessera }: Scope,
   documents: pulumi.Output<Documents>,
 ): k8s.core.v1.ConfigMap {
-  const made = pulumi.unsecret(documents); // public keys only
+  const made = pulumi.unsecret(documents); // The files contain only public keys.
   return nodes.configMap("document", documentName, {
     "network.json": made.network,
     ...(network.privacy === "none" ? {} : { "ptm.json": made.managers }),
@@ -171,17 +179,23 @@ function createDocument(
   });
 }
 
-/** Stays as it was made: a chain has one first block, whoever joins later. Other chains have other names. */
+/**
+ * Creates the genesis ConfigMap. It is never updated, because nodes that join later need the same genesis block. A
+ * different chain gets a different name.
+ */
 function createGenesis({ args, nodes }: Scope, documents: pulumi.Output<Documents>): k8s.core.v1.ConfigMap {
   const { experiment, deployed = nothingDeployed } = args;
   const { network, seed } = experiment;
   const chain = deployedChain(deployed, network, seed) ?? chainOf(network, seed);
-  const made = pulumi.unsecret(documents); // addresses only
+  const made = pulumi.unsecret(documents); // The genesis files contain only public addresses.
   const data = { "genesis.json": made.genesis, "origin.json": made.origin };
   return nodes.configMap(`genesis-${chain}`, genesisName(chain), data, { ignoreChanges: ["data"] });
 }
 
-/** A name for each node, and one for all of them that serve. */
+/**
+ * Creates a Service that balances across all ready nodes, and returns the headless Service that gives each node a DNS
+ * name.
+ */
 function createServices({ network, nodes }: Scope): k8s.core.v1.Service {
   const { rpc, ws, p2p, metrics, agent } = ports;
   const address = network.addresses.nodes;
@@ -206,7 +220,7 @@ function allowTraffic({ args, network, nodes }: Scope): void {
       { from: args.callers.map(pods), ports: tcp(ports.rpc, ports.ws, ...(managed ? [ports.ptmClient] : [])) },
       ...bootnodes.map((bootnode) => ({ from: [bootnode], ports: udp(ports.p2p) })),
       {
-        from: [addresses(args.target.apiServerCidr)], // service proxy, probes
+        from: [addresses(args.target.apiServerCidr)], // The API server's service proxy, and health probes.
         ports: tcp(ports.agent, ports.rpc, ...(managed ? [ports.ptmClient] : [])),
       },
     ],

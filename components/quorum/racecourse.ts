@@ -22,10 +22,10 @@ import type { Scope } from "./scope.ts";
 const accountsPath = "/run/orrery/accounts";
 
 /**
- * The web app of a quorum network: a Deployment, its Service, an Ingress where the target serves any, the Secret its
- * accounts are derived from, and NetworkPolicies that let it reach the nodes.
+ * Creates the web app of a quorum network: a Deployment, its Service, an Ingress if the target has an ingress class,
+ * the Secret from which its accounts are derived, and NetworkPolicies that let it reach the nodes.
  *
- * @returns the Deployment: ready means that the page is served and its contract is on the chain
+ * @returns the Deployment, which is ready when the page is served and its contract is deployed on the chain
  */
 export function createRacecourse(scope: Scope, web: RacecourseSection): k8s.apps.v1.Deployment {
   const { args, members, nodes, parent } = scope;
@@ -38,7 +38,8 @@ export function createRacecourse(scope: Scope, web: RacecourseSection): k8s.apps
   const accounts = program.secret("accounts", `${page.name}-accounts`, { "group-key": scope.keys.racecourse });
   program.service("service", page.name, { ports: [{ name: "http", port: page.port, targetPort: "http" }] });
   createIngress(scope, program, web);
-  const viewers = args.target.ingressClass === undefined ? [] : [{ namespaceSelector: {} }]; // whatever serves Ingresses
+  // The ingress controller may run in any namespace.
+  const viewers = args.target.ingressClass === undefined ? [] : [{ namespaceSelector: {} }];
   program.allow("traffic", {
     ingress: [{ from: [addresses(args.target.apiServerCidr), ...viewers], ports: tcp(page.port) }],
     egress: [toDns, { to: [pods(nodes.selector)], ports: tcp(ports.rpc) }],
@@ -75,7 +76,10 @@ export function createRacecourse(scope: Scope, web: RacecourseSection): k8s.apps
   });
 }
 
-/** None where nothing would serve it; `orrery open racecourse` leads to the page on any target. */
+/**
+ * Creates the Ingress, or warns if the target has no ingress class. `orrery open racecourse` opens the page on any
+ * target.
+ */
 function createIngress({ name, args, parent }: Scope, program: Program, web: RacecourseSection): void {
   const { ingressClass } = args.target;
   if (ingressClass === undefined) {
@@ -88,7 +92,7 @@ function createIngress({ name, args, parent }: Scope, program: Program, web: Rac
   new k8s.networking.v1.Ingress(
     `${name}-racecourse-ingress`,
     {
-      // an address may take minutes, and no run needs one
+      // Assigning an address can take minutes, and runs do not need one.
       metadata: { ...program.metadata(page.name), annotations: notAwaited },
       spec: {
         ingressClassName: ingressClass,

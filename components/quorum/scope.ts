@@ -7,17 +7,17 @@ import type { NetworkArgs } from "../network-handle.ts";
 import type { GroupKeys } from "./keys.ts";
 import type { QuorumMember } from "./quorum-plan.ts";
 
-/** Inputs that the parts of one network share. */
+/** The inputs shared by the functions that build a quorum network. */
 export interface Scope {
   readonly name: string;
   readonly args: NetworkArgs<"quorum">;
   readonly network: QuorumSection;
   readonly members: readonly QuorumMember[];
-  /** Secret outputs. */
+  /** The group keys, as Pulumi secrets. */
   readonly keys: GroupKeys<pulumi.Output<string>>;
-  /** The nodes, the bootnode not counted. */
+  /** The resource builder for the nodes, excluding the bootnode. */
   readonly nodes: Program;
-  /** Private-transaction managers are Tessera itself; else, where there are any, nodes/ptm in its place. */
+  /** True if the private transaction managers run Tessera. Otherwise, any managers run the nodes/ptm stub. */
   readonly tessera: boolean;
   readonly parent: pulumi.Resource;
 }
@@ -28,13 +28,15 @@ export const networkPath = "/etc/orrery/network";
 export const identityPath = "/run/orrery/identity";
 export const runPath = "/run/orrery/node";
 
-/** Resources of what runs for a moment before a node. */
+/** The resource requests and limits of the short-lived init containers. */
 export const small = {
   requests: { cpu: "10m", memory: "32Mi" },
   limits: { cpu: "500m", memory: "64Mi" },
 };
 
-/** Copies the agent into the pod: the client's image need not have it. */
+/**
+ * Returns the init container that copies the agent binary into the pod, so that the client image need not include it.
+ */
 export const agentInstaller = ({ args }: Scope): k8s.types.input.core.v1.Container =>
   containerOf({
     name: "agent",
@@ -44,9 +46,12 @@ export const agentInstaller = ({ args }: Scope): k8s.types.input.core.v1.Contain
     volumeMounts: [{ name: "agent", mountPath: agentPath }],
   });
 
-/** Image of the client, with geth and bootnode on its PATH. */
+/** Returns the client image, which must have geth and bootnode on its PATH. */
 export const clientImage = ({ args, network }: Scope): string => network.image ?? args.target.images(network.client);
 
-/** Name of the node: the pod of a set of all nodes ends in its number, that of a set of its own does not. */
+/**
+ * Returns an environment variable with a node name that ends in the node's ordinal. In a shared StatefulSet, that is
+ * the pod name. With one StatefulSet per node, every pod name ends in 0, so the name is set explicitly.
+ */
 export const nameVariable = (name: string, ownSetOf: number | undefined): k8s.types.input.core.v1.EnvVar =>
   ownSetOf === undefined ? podNameVariable(name) : { name, value: `node-${ownSetOf}` };

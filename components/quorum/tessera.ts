@@ -1,14 +1,17 @@
 import { ports } from "./quorum-plan.ts";
 import { dataPath } from "./scope.ts";
 
-/** Folders of Tessera: its own files, which the pod's init container writes into memory, and its payloads. */
+/**
+ * Tessera's folders. `run` is an in-memory volume with the configuration and keys from the init container, and `data`
+ * holds the payloads.
+ */
 export const tesseraPaths = { run: "/run/ptm", data: `${dataPath}/tessera` } as const;
 
 /**
- * Tessera's configuration (22.1), the same for every manager of a network; nodes/quorum/agent adds the address under
- * which others reach it. Field names are those of Tessera's `config` module.
+ * Returns the Tessera 22.1 configuration shared by all managers of a network. nodes/quorum/agent adds each manager's
+ * advertised address. Field names follow Tessera's `config` module.
  *
- * @param peers URLs of all managers; one that comes later tells the others of itself.
+ * @param peers The URLs of all managers. A manager that joins later announces itself to the others.
  */
 export function tesseraDocument(peers: readonly string[]): string {
   const document = {
@@ -17,16 +20,18 @@ export function tesseraDocument(peers: readonly string[]): string {
     jdbc: {
       username: "sa",
       password: "",
-      // Without WRITE_DELAY=0 a payload is on disk up to half a second after it was acknowledged.
+      // Without WRITE_DELAY=0, a payload may reach the disk up to half a second after it is acknowledged.
       url: `jdbc:h2:${tesseraPaths.data}/db;MODE=Oracle;TRACE_LEVEL_SYSTEM_OUT=0;WRITE_DELAY=0`,
       autoCreateTables: true,
     },
-    // In the order they start: who answers clients, and so its probes, can be reached by its peers and its node.
+    // The servers start in this order. The client server, which the probes check, is last, so a ready manager is also
+    // reachable by its peers and its node.
     serverConfigs: [
       { ...server("P2P"), bindingAddress: `http://0.0.0.0:${ports.ptmPeer}` },
-      // It reads payloads. Tessera listens on every address whatever is named here: only the pod's policy keeps others out.
+      // The Q2T API exposes payloads. Tessera listens on all interfaces regardless of this address, so only the
+      // NetworkPolicy protects it.
       server("Q2T", `http://127.0.0.1:${ports.ptmNode}`),
-      // No server may name itself 0.0.0.0.
+      // Tessera rejects 0.0.0.0 as a server address, so it is set only as the binding address.
       {
         ...server("ThirdParty", `http://127.0.0.1:${ports.ptmClient}`),
         bindingAddress: `http://0.0.0.0:${ports.ptmClient}`,

@@ -23,11 +23,11 @@ interface ChaosMeshArgs {
 }
 
 /**
- * Has the conductor change links by resources of Chaos Mesh, in clusters that have it and forbid {@link FaultAgents}. The
- * same agents measure the links, each from a container in a member's pod ({@link withProbes}) and without any right.
+ * Lets the conductor inject link faults through Chaos Mesh, on clusters that have it and forbid {@link FaultAgents}.
+ * The agents then only measure the links, as unprivileged sidecars in the members' pods ({@link withProbes}).
  *
- * It creates: a Secret, a Service, a Role with its binding, and NetworkPolicies. Six objects. Cost: 0.05 cores and 32 MiB
- * a member.
+ * It creates six objects: a Secret, a Service, a Role with its binding, and NetworkPolicies.
+ * Cost per member: 0.05 cores and 32 MiB.
  *
  * ```ts
  * new ChaosMeshLinks("link-agents", {experiment, namespace, conductor, network}, {parent});
@@ -71,7 +71,7 @@ const rule = {
   verbs: ["create", "list", "deletecollection"],
 };
 
-/** The right that the conductor is given, as a plain object to ask an API server about. */
+/** Returns the conductor's Chaos Mesh Role as a plain object, for checking whether the API server would accept it. */
 export const chaosMeshRole = (namespace: string) => ({
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "Role",
@@ -79,7 +79,7 @@ export const chaosMeshRole = (namespace: string) => ({
   rules: [rule],
 });
 
-/** Adds a container to the pods of members that measures their links. */
+/** Returns a transformation that adds a sidecar to each member pod to measure its links. */
 export const withProbes =
   (target: ClusterTarget): pulumi.ResourceTransformation =>
   ({ props, opts }) => {
@@ -104,7 +104,11 @@ const probeContainer = (target: ClusterTarget): k8s.types.input.core.v1.Containe
     volumeMounts: readOnly({ [linkProbes]: tokenPath }),
   });
 
-/** @throws ConfigError for what Chaos Mesh cannot do to links */
+/**
+ * Checks that Chaos Mesh supports the experiment's link settings and faults.
+ *
+ * @throws ConfigError if it does not
+ */
 function requirePossible(component: string, { network, faults }: Experiment): void {
   const own = "Leave it out, or use a cluster that allows Orrery's own agents (docs/network-faults.md).";
   if (network.links !== undefined) {
@@ -126,5 +130,5 @@ function requirePossible(component: string, { network, faults }: Experiment): vo
   }
 }
 
-/** Chaos Mesh needs some time to begin and to end a fault. */
+/** The minimum gap between traffic-shaping faults. Chaos Mesh needs some time to start and stop a fault. */
 const marginMs = 5_000;

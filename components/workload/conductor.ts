@@ -29,42 +29,43 @@ import type { NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { driverFiles } from "./packaged-connector.ts";
 
 export interface ConductorArgs {
-  /** Experiment it serves; its name is the instance label. */
+  /** The name of the experiment, which is used as the instance label. */
   readonly experiment: string;
   readonly namespace: NamespaceHandle;
   readonly target: ClusterTarget;
-  /** Network whose members it talks to: it asks them for their roles, and changes how many there are. */
+  /** The network under test. The conductor queries its members for their roles and scales it. */
   readonly network: NetworkHandle;
-  /** Number of members: it needs more CPU and memory to watch many. */
+  /** The number of members. The conductor needs more CPU and memory for large networks. */
   readonly members: number;
   /** The stack's root secret, 32 bytes in hex. */
   readonly rootSecret: pulumi.Output<string>;
-  /** It keeps what members write. @default false */
+  /** True if the conductor collects member logs. @default false */
   readonly keepsLogs?: boolean;
-  /** It deletes members' volumes. @default false */
+  /** True if the conductor may delete member volumes. @default false */
   readonly wipes?: boolean;
-  /** It keeps members down. @default false */
+  /** True if the conductor may prevent stopped members from restarting. @default false */
   readonly holds?: boolean;
-  /** It gives members another version. @default false */
+  /** True if the conductor may upgrade members to another version. @default false */
   readonly upgrades?: boolean;
-  /** It reads the zone labels of the nodes, which needs a ClusterRole. @default false */
+  /** True if the conductor reads the nodes' zone labels, which requires a ClusterRole. @default false */
   readonly readsNodes?: boolean;
 }
 
 const keyPath = "/run/orrery/conductor";
 const dataPath = "/data";
 
-/** Labels of the conductor's pod, for the policies of what it talks to. */
+/** Returns the labels that select the conductor's pod, for the NetworkPolicies of the pods that it connects to. */
 export const conductorSelector = (experiment: string) =>
   selectorOf({ instance: experiment, name: "conductor", component: "conductor" });
 
 /**
- * The one program that acts at run time: it holds the drivers' barrier, carries out faults, and keeps results until
- * they are collected.
+ * The controller of a run. It starts the drivers together, injects the faults, and stores the results until they are
+ * collected.
  *
- * It creates: a Deployment of one pod with a volume, its Service and Secret, a ServiceAccount that may read, watch,
- * change and delete pods of its own namespace and run commands in them, and two NetworkPolicies. Nine objects. Cost: 0.05
- * cores for each 20 members, 192 MiB, a volume of 1 GiB. Beyond 100 members, each hundred adds 0.05 cores and 75 MiB.
+ * It creates nine objects: a single-pod Deployment with a volume, its Service and Secret, two NetworkPolicies, and a
+ * ServiceAccount that may read, watch, change, delete and exec into the pods of its namespace.
+ * Cost: 0.05 cores per 20 members, 192 MiB, and a 1 GiB volume. Beyond 100 members, each hundred adds 0.05 cores and 75
+ * MiB.
  *
  * ```ts
  * const args = {experiment: "kv", namespace, target, network, members: 3, rootSecret};
@@ -75,13 +76,13 @@ export const conductorSelector = (experiment: string) =>
 export class Conductor extends pulumi.ComponentResource {
   /** Base URL inside the cluster. */
   readonly url: string;
-  /** Key that run tokens are made with; secret. */
+  /** The key from which run tokens are derived, as a Pulumi secret. */
   readonly key: pulumi.Output<string>;
-  /** Its account, for rights that others want it to have. */
+  /** The name of the conductor's ServiceAccount, so that other components can grant it permissions. */
   readonly account: pulumi.Output<string>;
-  /** Its own metrics. */
+  /** The scrape target for the conductor's metrics. */
   readonly scrapeTarget: ScrapeTarget;
-  /** Resource that has to serve before a run starts. */
+  /** The resource that must be ready before a run starts. */
   readonly ready: pulumi.Resource;
   readonly #program: Program;
 
@@ -128,8 +129,9 @@ export class Conductor extends pulumi.ComponentResource {
       { metadata: program.metadata(`${conductorName}-results`), spec: claimSpec("1Gi", args.target.storageClass) },
       {
         parent: this,
-        deletedWith: args.namespace.resource, // a claim alone would wait for pods that Pulumi may not know of
-        ignoreChanges: ["spec.storageClassName"], // naming the default class must not replace it
+        // Deleting the claim separately would wait for pods that Pulumi may not manage.
+        deletedWith: args.namespace.resource,
+        ignoreChanges: ["spec.storageClassName"], // Setting the default class explicitly must not replace the claim.
       },
     );
     program.service("service", conductorName, {
@@ -146,7 +148,7 @@ export class Conductor extends pulumi.ComponentResource {
       conductorName,
       {
         replicas: 1,
-        strategy: { type: "Recreate" }, // its volume belongs to one pod at a time
+        strategy: { type: "Recreate" }, // Only one pod at a time can use the volume.
         pod: podOf({
           serviceAccountName: this.account,
           automountServiceAccountToken: true,
@@ -171,33 +173,36 @@ export class Conductor extends pulumi.ComponentResource {
     this.registerOutputs({ url: this.url });
   }
 
-  /** Allows the conductor's pod to send more. */
+  /** Allows additional egress traffic from the conductor's pod. */
   allow(resource: string, egress: PodTraffic["egress"]): void {
     this.#program.allow(resource, { ingress: [], egress });
   }
 }
 
-/** Rights to change the number of a network's pods, and to write down who its members are. */
+/** Returns the permissions to scale a network and to record its membership. */
 const scalingRules = ({ set, record }: Resizable): k8s.types.input.rbac.v1.PolicyRule[] => [
   { apiGroups: ["apps"], resources: ["statefulsets/scale"], resourceNames: [set], verbs: ["get", "patch"] },
   { apiGroups: [""], resources: ["configmaps"], resourceNames: [record], verbs: ["patch"] },
 ];
 
-/** Rights to change the pod templates of the namespace's StatefulSets, and to record which versions its data has outgrown. */
+/**
+ * The permissions to change the pod templates of the namespace's StatefulSets, and to record which versions can no
+ * longer read the data.
+ */
 const upgradeRules: k8s.types.input.rbac.v1.PolicyRule[] = [
   { apiGroups: ["apps"], resources: ["statefulsets"], verbs: ["get", "patch"] },
   { apiGroups: [""], resources: ["configmaps"], resourceNames: [dataRecordName], verbs: ["patch"] },
 ];
 
-/** Rights to see the pods of the namespace, to delete them, and to do to them what faults do. */
+/** The permissions to watch the namespace's pods and to inject faults into them. */
 const faultRules: k8s.types.input.rbac.v1.PolicyRule[] = [
   { apiGroups: [""], resources: ["pods"], verbs: ["get", "list", "watch", "delete"] },
-  { apiGroups: [""], resources: ["pods/exec"], verbs: ["create", "get"] }, // a crash is a command in the pod
-  { apiGroups: [""], resources: ["pods/resize"], verbs: ["patch"] }, // members are slowed by their CPU limit
+  { apiGroups: [""], resources: ["pods/exec"], verbs: ["create", "get"] }, // Crash faults run a command in the pod.
+  { apiGroups: [""], resources: ["pods/resize"], verbs: ["patch"] }, // Slowdown faults lower the CPU limit.
   { apiGroups: [""], resources: ["configmaps"], verbs: ["get"] },
 ];
 
-/** Gives an account of the namespace rights in it: a Role and its RoleBinding. */
+/** Grants a ServiceAccount permissions in its namespace by creating a Role and a RoleBinding. */
 export function grant(
   name: string,
   metadata: ReturnType<Program["metadata"]>,
@@ -217,7 +222,7 @@ export function grant(
   );
 }
 
-/** Labels of the driver pods. */
+/** Returns the labels that select the driver pods. */
 export const driverSelector = (experiment: string) =>
   selectorOf({ instance: experiment, name: "driver", component: "workload" });
 

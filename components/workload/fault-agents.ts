@@ -27,9 +27,11 @@ export interface FaultAgentsArgs {
   readonly target: ClusterTarget;
   readonly conductor: Conductor;
   readonly network: NetworkHandle;
-  /** Number of members: an agent keeps a record for each link to a pod of its node. @default 0 */
+  /** The number of members. An agent keeps a record for each link to a pod on its node. @default 0 */
   readonly members?: number;
-  /** The agents remount volumes or change memory limits, which requires a privileged container. @default false */
+  /**
+   * True if the agents remount volumes or change memory limits, which requires a privileged container. @default false
+   */
   readonly changesNodes?: boolean;
 }
 
@@ -53,7 +55,7 @@ export interface LinkChanger {
   readonly ready: readonly pulumi.Resource[];
 }
 
-/** The token that authenticates requests to the agents. */
+/** Returns the token that authenticates requests to the agents. */
 export const agentToken = ({ key }: Conductor): pulumi.Output<string> => pulumi.secret(key.apply(linkAgentToken));
 
 /** Allows probes between the members' pods, and the additional `ingress` traffic. */
@@ -125,7 +127,7 @@ export class FaultAgents extends pulumi.ComponentResource implements LinkChanger
   }
 }
 
-/** The objects that a cluster must admit for the agents to run; the preflight check submits them. */
+/** Returns the objects that a cluster must admit for the agents to run. The preflight check submits them. */
 export function agentObjects(namespace: string, images: ClusterTarget["images"], changesNodes = false) {
   const name = agentNamespaceOf(namespace);
   const labels = { "app.kubernetes.io/name": agentName };
@@ -153,7 +155,7 @@ export const agentPod = (
 ): k8s.types.input.core.v1.PodSpec =>
   podOf({
     hostPID: true,
-    // A node keeps its members when it gets such a taint, so it must still get an agent.
+    // A node keeps running its members after it gets a NoSchedule taint, so it still needs an agent.
     tolerations: [{ operator: "Exists", effect: "NoSchedule" }],
     securityContext: { seccompProfile: { type: "RuntimeDefault" } },
     terminationGracePeriodSeconds: 5,
@@ -167,7 +169,7 @@ export const agentPod = (
         securityContext: {
           runAsUser: 0,
           readOnlyRootFilesystem: true,
-          appArmorProfile: { type: "Unconfined" }, // the usual profile hides other pods' processes from it
+          appArmorProfile: { type: "Unconfined" }, // The default profile hides the processes of other pods.
           ...(changesNodes
             ? { privileged: true }
             : { capabilities: { drop: ["ALL"], add: ["NET_ADMIN", "SYS_ADMIN", "SYS_PTRACE"] } }),

@@ -6,7 +6,10 @@ import { containerOf, podNameVariable, readOnly, resources } from "../kubernetes
 
 const holdsPath = "/run/orrery/holds";
 
-/** Waits while the file of this pod has a time in the future, in seconds since 1970. SIGTERM ends the wait. */
+/**
+ * A script that waits until the Unix time (in seconds) in this pod's hold file has passed or the file is removed.
+ * SIGTERM ends the wait.
+ */
 export const holdScript = `trap "exit 0" TERM
 while [ -f "$0/$POD_NAME" ]; do
   read -r expiry < "$0/$POD_NAME"
@@ -16,8 +19,8 @@ while [ -f "$0/$POD_NAME" ]; do
 done`;
 
 /**
- * Adds a first init container to the pods of members, by which the conductor keeps a member down. It exits at once unless the
- * ConfigMap of the same name lists the pod. See docs/decisions/0028-an-init-container-holds-members-down.md.
+ * Prepends an init container to member pods that lets the conductor keep a member down. The container exits immediately
+ * unless the ConfigMap of the same name lists the pod. See docs/decisions/0028-an-init-container-holds-members-down.md.
  */
 export const withHolds =
   (target: ClusterTarget): pulumi.ResourceTransformation =>

@@ -6,13 +6,13 @@ import { containerOf, resources } from "../kubernetes/pod.ts";
 import { agentName, agentNamespaceOf, namespaceOf } from "../names.ts";
 import { agentPod, agentPort } from "./fault-agents.ts";
 
-/** The container whose termination message holds the agent's answers, one per line. */
+/** The name of the container whose termination message holds the agent's responses, one per line. */
 export const trialClient = "client";
 
-/** Kubernetes ends the pod after this time, even if the command that created it was killed. */
+/** Kubernetes terminates the pod after this time, even if the command that created it was killed. */
 const deadlineSeconds = 120;
 
-/** The agent changes the link from the pod to itself, which carries no traffic. */
+/** Returns a request that changes the link from the pod to itself, which carries no traffic. */
 const setLink = (id: number, change: object) => {
   const links = [{ from: "$POD_IP", ...plainLink, ...change }];
   return { id, set: { pods: [{ pod: "trial", uid: "$POD_UID", address: "$POD_IP", links, probes: null }] } };
@@ -22,8 +22,8 @@ const quotedRequests = requests.map((request) => JSON.stringify(JSON.stringify(r
 const script = `until printf '%s\\n' ${quotedRequests} | busybox nc 127.0.0.1 ${agentPort} > /dev/termination-log; do sleep 0.1; done`;
 
 /**
- * The objects of a trial of link faults: a temporary namespace, and for a node a pod in which a client asks a fault agent to
- * cut a link and to duplicate packets. `orrery gc` removes the namespace if the command could not.
+ * Returns the objects that test whether link faults work: a temporary namespace and, per node, a pod whose client has a
+ * fault agent cut a link and duplicate packets. `orrery gc` removes the namespace if the command fails to.
  */
 export function linkTrialObjects(id: string, token: string, images: ClusterTarget["images"]) {
   const instance = `link-trial-${id}`;

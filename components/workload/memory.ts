@@ -6,28 +6,30 @@ import { averageSize } from "../../schema/workload/value-sizes.ts";
 
 const mebibyte = 2 ** 20;
 
-/** Enough for every run of minutes with small values. */
+/** The minimum memory of a driver. It is enough for any run of a few minutes with small values. */
 const leastBytes = 512 * mebibyte;
-/** Taken by every driver, most of it while it writes its results. */
+/** The fixed memory use of every driver. Most of it is needed while the driver writes its results. */
 const baseBytes = 260 * mebibyte;
-/** An operation in the event log, with its key and value. */
+/** The size of one operation in the event log, including its key and value. */
 const operationBytes = 40;
-/** The last write of a key, and a second of one operation's histograms, in the JavaScript heap. */
+/** The heap used per key to track its last write, and per operation type for one second of histograms. */
 const keyBytes = 450;
 const secondBytes = 300;
-/** A transaction that is looked up in blocks, in the heap; and the rows about one member's blocks in a second. */
+/** The heap used per tracked transaction, and per member for one second of block records. */
 const transactionBytes = 400;
 const watchedBytes = 400;
-/** The connections to a member, and what a member reports after the load. The least memory covers 200 members. */
+/**
+ * The heap used per member, for its connections and its report after the load. The minimum memory covers 200 members.
+ */
 const memberBytes = 0.5 * mebibyte;
-/** Values on their way at a time, and their copies; workloads/kv/connector.ts keeps to it. */
+/** The maximum size of all in-flight values and their copies. workloads/kv/connector.ts enforces this limit. */
 const mostValueBytes = 96 * mebibyte;
-/** The heap needs this much more than what is in it, or collecting garbage takes over. */
+/** The ratio of heap size to live data. With less headroom, garbage collection dominates the CPU time. */
 const heapSlack = 1.5;
-/** Operations that one driver gets through in a second, where no rate says how many there will be. */
+/** The operations per second assumed for one driver if the workload specifies no rate. */
 const fastestRate = 5_000;
 
-/** Memory for one driver of an experiment, in bytes: of its container, and of that the JavaScript heap. */
+/** Estimates the memory of one driver, in bytes: the container's total, and the part that the JavaScript heap needs. */
 export function driverMemory({ network, workload }: Experiment): { readonly container: number; readonly heap: number } {
   const { arrival, phases, operations, workers, parameters } = workload;
   const seconds = (phases.warmup + phases.measure) / 1000;

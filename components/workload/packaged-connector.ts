@@ -7,13 +7,13 @@ import { bundledModule } from "../../schema/files/bundled-module.ts";
 import { labelsOf } from "../kubernetes/labels.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 
-/** Most that a ConfigMap holds, less what it says beside the text. */
+/** The maximum size of a bundled connector: the ConfigMap size limit, minus space for metadata. */
 const mostBytes = 1_000_000;
 
 /**
- * Brings the connector of a system to drivers and conductor whose image does not have it.
+ * Creates the ConfigMap that delivers a user-defined system's connector to the drivers and the conductor.
  *
- * @param code What {@link bundleConnector} made
+ * @param code The output of {@link bundleConnector}
  * @returns the name of the ConfigMap
  */
 export function packagedConnector(
@@ -36,16 +36,16 @@ export function packagedConnector(
 }
 
 /**
- * Makes one text of a connector and all that it imports.
+ * Bundles a connector and its imports into a single module.
  *
- * @throws InputError when something that it imports is not there, or the text is too long for a ConfigMap
+ * @throws InputError if an import is missing, or if the bundle is too large for a ConfigMap
  */
 export function bundleConnector(connector: URL): string {
   const file = fileURLToPath(connector);
   const refuse = (rule: string, fix?: string) => new InputError([{ at: file, path: "", rule, ...(fix && { fix }) }]);
   let code: string;
   try {
-    code = bundledModule(file, ["undici"]); // most of a connector's size, and the image has it
+    code = bundledModule(file, ["undici"]); // undici is large, and the driver image already includes it.
   } catch (error) {
     throw refuse(`drivers cannot be given it: ${messageOf(error)}.`);
   }
@@ -59,7 +59,10 @@ export function bundleConnector(connector: URL): string {
   throw refuse(rule, "Import less, or smaller packages.");
 }
 
-/** Volumes and mounts of every pod of the driver image: a folder to write to, and the connector where the image has none. */
+/**
+ * Returns the volumes and mounts of every pod that runs the driver image: a writable /tmp, and the connector if the
+ * image lacks it.
+ */
 export function driverFiles({ connector, system }: NetworkHandle) {
   const volumes = [{ name: "tmp", emptyDir: {} }];
   const volumeMounts = [{ name: "tmp", mountPath: "/tmp" }];

@@ -11,7 +11,10 @@ import { runMetricsOf } from "../../schema/objectives/metrics.ts";
 import { checkerFile } from "../../schema/run/spec.ts";
 import { systemOf, systems } from "../../schema/systems/index.ts";
 
-/** The code shares the ConfigMap of the run specification, which holds 1 MiB. */
+/**
+ * The maximum size of all bundled checkers. They share a ConfigMap, which is limited to 1 MiB, with the run
+ * specification.
+ */
 const mostBytes = 500_000;
 
 /** The module of each registered checker, by checker name. */
@@ -81,7 +84,7 @@ export async function registerChecker(module: URL): Promise<void> {
 }
 
 /**
- * Bundles the project's checkers that record in an experiment.
+ * Bundles the user-defined checkers that record observations in an experiment.
  *
  * @returns the code by file name
  * @throws InputError if an import is missing, or the code is too large

@@ -24,23 +24,26 @@ import { systemOf } from "../../schema/systems/index.ts";
 import { levelsOf } from "../../schema/workload/schedule.ts";
 import { prometheusUrl } from "../observability/names.ts";
 
-/** Addresses, members and roles that a run learns from network and conductor. */
+/** The addresses and members of the deployment that a run executes in. */
 export interface RunPlace {
   readonly namespace: string;
   readonly endpoints: readonly Endpoint[];
   readonly podSelector: Readonly<Record<string, string>>;
   readonly conductorUrl: string;
-  /** Name and port of the agents that change links, if any, and what does so in their place. */
+  /**
+   * The address of the agents for link faults, if any, and the external tool that injects the faults if the agents only
+   * measure.
+   */
   readonly linkAgents?: Omit<NonNullable<RunSpec["linkAgents"]>, "profile"> | undefined;
-  /** Name and port of the agents that hit members, if any. */
+  /** The address of the agents that inject member faults, if any. */
   readonly memberAgents?: RunSpec["memberAgents"];
-  /** The program that members have with another `network` section; absent: its image is all that upgrades change. */
+  /** Returns the members' container patch for another `network` section. If omitted, upgrades change only the image. */
   readonly programOf?: ((network: Experiment["network"]) => PlannedUpgrade["program"]) | undefined;
-  /** Receiver of the drivers' OpenTelemetry data, if any. */
+  /** The collector that receives the drivers' OpenTelemetry data, if any. */
   readonly telemetry?: Pick<NonNullable<RunSpec["telemetry"]>, "endpoint" | "sampleRatio"> | undefined;
 }
 
-/** Writes the specification of one run, which drivers and conductor read. */
+/** Builds the specification of one run, which the drivers and the conductor read. */
 export function planRun(written: Experiment, run: string, place: RunPlace): RunSpec {
   const experiment = withDeclaredZones(written, systemOf(written.network).members(written.network));
   const { workload, actions } = experiment;
@@ -87,7 +90,7 @@ export function planRun(written: Experiment, run: string, place: RunPlace): RunS
   };
 }
 
-/** Actions as the conductor carries them out, in their order. */
+/** Converts the experiment's actions to the form that the conductor executes, in execution order. */
 function planActions(experiment: Experiment, { endpoints, programOf }: RunPlace, firstIndex: number): PlannedFault[] {
   const { network, actions } = experiment;
   const { isOtherProgram = () => false } = systemOf(network);
@@ -132,7 +135,7 @@ function planArrival({ arrival, phases }: Experiment["workload"]): RunSpec["arri
     : { kind: "closed", users: arrival.users, thinkTimeMs: arrival.thinkTime, ...changing };
 }
 
-/** All that are members at some time of a run. */
+/** Returns every endpoint that is a member at any time during the run, including those added by scaling. */
 export function membersDuring(
   { network, actions }: Experiment,
   { endpoints, resizable }: Members,
@@ -146,33 +149,33 @@ interface Members {
   readonly resizable: Resizable | undefined;
 }
 
-/** The kinds of faults that the deployment must support. */
+/** Returns the kinds of faults that the deployment must support. */
 const kindsOf = ({ faults, prepareFor = [] }: Experiment) => [...faults.map(({ kind }) => kind), ...prepareFor];
 
-/** True for experiments that change links between members; they need agents on the nodes. */
+/** Returns true if the experiment changes links between members, which requires agents on the nodes. */
 export const changesLinks = (experiment: Experiment): boolean =>
   experiment.network.links !== undefined || kindsOf(experiment).some((kind) => kind in linkFaults);
 
-/** True if any fault of the experiment has this requirement. */
+/** Returns true if any fault of the experiment has this requirement. */
 export const faultsNeed = (experiment: Experiment, need: FaultNeed): boolean =>
   kindsOf(experiment).some((kind) => kindNeeds(kind, need));
 
-/** True if a fault keeps members down, which needs an init container in their pods. */
+/** Returns true if a fault keeps members down, which requires an init container in their pods. */
 export const holdsMembers = (experiment: Experiment): boolean =>
   kindsOf(experiment).some((kind) => faultTraits[kind].startsLate) ||
   experiment.faults.some((fault) => faultTraits[fault.kind].isReplaced && "for" in fault && fault.for !== undefined);
 
-/** True if the experiment has member faults that the agents on the nodes inject. */
+/** Returns true if the experiment has member faults that the node-level agents inject. */
 export const hitsByAgent = (experiment: Experiment): boolean => faultsNeed(experiment, "agents");
 
-/** True for experiments whose runs give members another version. */
+/** Returns true if the experiment upgrades members to another version during a run. */
 export const upgradesMembers = ({ actions }: Experiment): boolean =>
   actions.some(({ upgrade }) => upgrade !== undefined);
 
-/** True if the agents must be privileged to change the nodes. */
+/** Returns true if the agents must be privileged in order to change the nodes. */
 export const changesNodes = (experiment: Experiment): boolean => faultsNeed(experiment, "privileged-agents");
 
-/** The expressions of objectives and faults, for which the conductor queries Prometheus. */
+/** Returns the PromQL expressions of objectives and faults, which the conductor evaluates with Prometheus. */
 export const requiredExpressions = (experiment: Experiment): string[] => expressionsOf({ ...experiment, observe: {} });
 
 function profileOf({ network: { links } }: Experiment, { endpoints }: RunPlace) {
@@ -186,11 +189,14 @@ function profileOf({ network: { links } }: Experiment, { endpoints }: RunPlace) 
       };
 }
 
-/** Drivers count what succeeds by operation. */
+/**
+ * Converts a `writes` trigger to a count of successful write operations, because drivers count successes per operation
+ * type.
+ */
 const planEvent = (event: AwaitedEvent, writes: readonly string[]): NonNullable<PlannedFault["when"]> =>
   "writes" in event ? { operations: [...writes], succeeded: event.writes } : event;
 
-/** Resolves links that alternate between two groups of members. */
+/** Resolves which of its two member groups an alternating link fault isolates in the given repetition. */
 function inTurn(fault: Experiment["faults"][number], turn: number): Experiment["faults"][number] {
   if (!("links" in fault) || typeof fault.links !== "object" || !("alternate" in fault.links)) return fault;
   return { ...fault, links: { isolate: turn % 2 === 0 ? fault.links.isolate : fault.links.alternate } };
@@ -210,7 +216,10 @@ function planFault(fault: Experiment["faults"][number], index: number, experimen
 
 type MemberFault = Extract<Experiment["faults"][number], { readonly target: unknown }>;
 
-/** Chooses the members of a share: by the seed, and those last that another fault names. */
+/**
+ * Resolves a `share` target to ordinals, chosen by the seed. Members that another fault targets explicitly are chosen
+ * last.
+ */
 function planTarget(target: MemberFault["target"], index: number, { network, seed, faults }: Experiment) {
   if (!("share" in target)) return { ...target };
   const members = systemOf(network).members(network);
@@ -225,8 +234,8 @@ function planTarget(target: MemberFault["target"], index: number, { network, see
 }
 
 /**
- * Longest a run may take, in seconds: what drivers do before the load, its phases, the last operation's time-out, what
- * drivers wait for after the load, and what every run needs beside it.
+ * Returns the maximum duration of a run, in seconds. It covers the drivers' preparation, the load phases, the last
+ * operation's timeout, the drivers' work after the load, and a fixed overhead.
  */
 export function runDeadlineSeconds(experiment: Experiment): number {
   const { phases, timeout } = experiment.workload;
@@ -242,6 +251,6 @@ const checkerPlans = (experiment: Experiment) =>
     (checker) => checker.plan?.(experiment, systemOf(experiment.network)) ?? [],
   );
 
-/** The time that drivers may need after the load, for checkers and for the system's own measurements. */
+/** Returns the time that drivers may need after the load, for checkers and system-specific measurements. */
 const afterLoadMs = (experiment: Experiment): number =>
   checkerPlans(experiment).reduce((sum, plan) => sum + plan.afterLoadMs, timeAroundLoad(experiment).afterMs);

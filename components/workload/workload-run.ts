@@ -27,20 +27,23 @@ import { membersDuring, planRun, type RunPlace, runDeadlineSeconds } from "./run
 
 export interface WorkloadRunArgs {
   readonly experiment: Experiment;
-  /** Run id: lower-case letters, digits and dashes. */
+  /** The run ID, which consists of lowercase letters, digits and dashes. */
   readonly run: string;
-  /** The code of the project's own checkers, by file name. */
+  /** The source code of the project's user-defined checkers, by file name. */
   readonly checkers?: Readonly<Record<string, string>> | undefined;
   readonly namespace: NamespaceHandle;
   readonly target: ClusterTarget;
   readonly network: NetworkHandle;
   readonly conductor: Conductor;
-  /** There when the experiment changes links. */
+  /** The injector of link faults. Set if the experiment changes links. */
   readonly linkAgents: LinkChanger | undefined;
-  /** There when it has faults that agents bring about. */
+  /** The fault agents. Set if the experiment has member faults that the agents inject. */
   readonly memberAgents?: FaultAgents | undefined;
   readonly programOf?: RunPlace["programOf"];
-  /** Receiver of the drivers' telemetry, if any, and what has to serve before they start. */
+  /**
+   * The collector for the drivers' telemetry, if any, and the observability resources that must be ready before the
+   * drivers start.
+   */
   readonly watching: { readonly telemetry: TelemetryHandle | undefined; readonly ready: readonly pulumi.Resource[] };
 }
 
@@ -117,14 +120,14 @@ export class WorkloadRun extends pulumi.ComponentResource {
           ...args.watching.ready,
         ],
         customTimeouts: { create: `${deadline + 60}s` },
-        deleteBeforeReplace: true, // drivers of an earlier run may still be there, and write the same keys
+        deleteBeforeReplace: true, // Drivers of an earlier run may still be running and would write the same keys.
       },
     );
     this.registerOutputs({ run: args.run });
   }
 }
 
-/** The run spec, as the conductor and every driver read it. */
+/** Serializes the run specification for the conductor and the drivers. */
 function specDocument(args: WorkloadRunArgs): pulumi.Output<string> {
   const { telemetry } = args.watching;
   return pulumi.all([args.network.endpoints, telemetry?.endpoint]).apply(([endpoints, endpoint]) => {
@@ -155,7 +158,7 @@ function specDocument(args: WorkloadRunArgs): pulumi.Output<string> {
   });
 }
 
-/** Leaves room for the object's metadata. */
+/** Returns true if the text fits in a ConfigMap, leaving 4 KiB for metadata. */
 const fitsConfigMap = (text: string): boolean => Buffer.byteLength(text) <= 2 ** 20 - 4_096;
 
 interface Parts {
@@ -186,7 +189,7 @@ function jobSpec(
     completionMode: "Indexed",
     completions: workers,
     parallelism: workers,
-    backoffLimit: 0, // a restarted worker would have lost its part of the schedule
+    backoffLimit: 0, // A restarted worker would have missed part of its schedule.
     activeDeadlineSeconds,
     template: { metadata: { labels }, spec: pod },
   };
@@ -217,7 +220,7 @@ function driverContainer(args: WorkloadRunArgs): k8s.types.input.core.v1.Contain
   });
 }
 
-/** Node.js takes no more than half of a container for its heap, unless it is told. */
+/** Raises the heap limit if needed. By default, Node.js uses at most half of the container's memory for its heap. */
 function heapVariables(heapBytes: number): k8s.types.input.core.v1.EnvVar[] {
   const mebibytes = heapBytes / 2 ** 20;
   return mebibytes > usualHeapMebibytes
@@ -225,5 +228,5 @@ function heapVariables(heapBytes: number): k8s.types.input.core.v1.EnvVar[] {
     : [];
 }
 
-/** Heap of a driver that has little to remember. */
+/** The heap size of a driver that tracks little state. */
 const usualHeapMebibytes = 128;

@@ -12,9 +12,9 @@ import { genesisOf } from "./stream-id.ts";
 const retryMs = 1_000;
 
 /**
- * Anchors what waits, batch after batch, until it is stopped. What the chain refuses is tried again.
+ * Anchors pending requests in batches until the signal aborts. Failed batches are retried.
  *
- * @param lingerMs Pause before a batch is closed
+ * @param lingerMs How long to wait for more requests before a batch is closed
  */
 export async function anchorAll(queue: Queue, chain: Chain, lingerMs: number, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
@@ -27,16 +27,17 @@ export async function anchorAll(queue: Queue, chain: Chain, lingerMs: number, si
     } catch (error) {
       if (signal.aborted) return;
       log("error", "a batch was not anchored; it is tried again", { problem: messageOf(error) });
-      await sleep(retryMs, undefined, { signal }).catch(() => undefined); // aborted: the loop ends
+      await sleep(retryMs, undefined, { signal }).catch(() => undefined); // An abort ends the loop.
     }
   }
 }
 
 /**
- * Anchors the oldest requests in one transaction. Of several tips of one stream the newest is anchored, and stands for
- * the others. After a crash between transaction and note, the requests get another transaction, which does no harm.
+ * Anchors the oldest requests in one transaction. If a stream has several pending tips, only the newest is anchored,
+ * and the others are marked as replaced. After a crash between the transaction and the queue update, the requests are
+ * anchored again, which is harmless.
  *
- * @param batchSize Most requests of one transaction
+ * @param batchSize The maximum number of requests per transaction
  */
 export async function anchorBatch(queue: Queue, chain: Chain, batchSize = 1_024): Promise<void> {
   const batch = queue.pending().slice(0, batchSize);

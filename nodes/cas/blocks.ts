@@ -3,7 +3,7 @@ import { CID } from "multiformats/cid";
 import { sha256 } from "multiformats/hashes/sha2";
 import type { Block } from "../shared/car.ts";
 
-/** The dag-cbor block of a value. */
+/** Encodes a value as a dag-cbor block. */
 export async function blockOf(value: unknown): Promise<Block> {
   const bytes = dagCbor.encode(value);
   return { cid: CID.createV1(dagCbor.code, await sha256.digest(bytes)), bytes };

@@ -3,14 +3,16 @@ import { CID } from "multiformats/cid";
 import * as digest from "multiformats/hashes/digest";
 import { z } from "zod";
 
-/** The anchor contract that Ceramic nodes accept; on a chain of one's own nothing needs to be there. */
+/**
+ * The address of the anchor contract that Ceramic nodes accept. On a local chain, the contract need not be deployed.
+ */
 const contract = "0x231055A0852D67C7107Ad0d0DFeab60278fE6AdC";
 /** First four bytes of keccak256("anchorDagCbor(bytes32)"). */
 const selector = "0x97ad09eb";
 const requestLimitMs = 30_000;
 const receiptLimitMs = 120_000;
 
-/** An Ethereum JSON-RPC whose first account may be used. */
+/** A client for an Ethereum JSON-RPC endpoint whose first account is unlocked. */
 export class Chain {
   readonly #url: string;
   #requests = 0;
@@ -19,15 +21,15 @@ export class Chain {
     this.#url = url;
   }
 
-  /** The chain's name in CAIP-2, e.g. `eip155:1337`. */
+  /** Returns the chain's CAIP-2 ID, e.g. `eip155:1337`. */
   async id(): Promise<string> {
     return `eip155:${Number(z.string().parse(await this.#call("eth_chainId", [])))}`;
   }
 
   /**
-   * Has a root written into a block.
+   * Sends a transaction that records a Merkle root, and waits until it is mined.
    *
-   * @throws Error when the chain does not answer, or the transaction does not get into a block in time
+   * @throws Error if the chain does not respond or the transaction is not mined in time
    */
   async anchor(root: CID): Promise<{ readonly txHash: string; readonly blockNumber: number }> {
     const [from] = z
@@ -61,6 +63,6 @@ export class Chain {
 const receiptSchema = z.object({ status: z.string(), blockNumber: z.string() }).nullable();
 const answerSchema = z.object({ result: z.unknown().optional(), error: z.object({ message: z.string() }).optional() });
 
-/** The CID of a transaction: eth-tx over its keccak-256. */
+/** Returns the CID of a transaction: its keccak-256 hash with the eth-tx codec. */
 export const transactionCid = (txHash: string): CID =>
   CID.createV1(0x93, digest.create(0x1b, Buffer.from(txHash.slice(2), "hex")));

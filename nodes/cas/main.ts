@@ -1,6 +1,7 @@
 /**
- * A stand-in for ceramic-anchor-service on a chain of one's own: it takes requests, anchors them in batches by real
- * transactions, and hands out witnesses. `CAS_PORT`, `CAS_DATA_DIR`, `CAS_BATCH_LINGER_MS` and `ETH_RPC_URL` say how.
+ * A stub of ceramic-anchor-service for local chains. It accepts requests, anchors them in batches with real
+ * transactions, and returns witnesses. It is configured with `CAS_PORT`, `CAS_DATA_DIR`, `CAS_BATCH_LINGER_MS` and
+ * `ETH_RPC_URL`.
  */
 import { once } from "node:events";
 import { serve } from "@hono/node-server";
@@ -36,7 +37,7 @@ async function main(): Promise<void> {
   server.close();
   await queue.close();
   log("info", "the anchor service has stopped");
-  process.exit(0); // connections that nodes keep open would hold it
+  process.exit(0); // Keep-alive connections from Ceramic nodes would delay the exit.
 }
 
 try {

@@ -2,24 +2,24 @@ import type { CID } from "multiformats/cid";
 import type { Block } from "../shared/car.ts";
 import { blockOf } from "./blocks.ts";
 
-/** A leaf's way up: its place below the root as an IPLD path, and the tree's blocks on it from the root down. */
+/** The inclusion proof of a leaf: its IPLD path from the root, and the blocks along that path, starting at the root. */
 export interface Witness {
   readonly path: string;
   readonly blocks: readonly Block[];
 }
 
 export interface MerkleTree {
-  /** Always a dag-cbor block: a chain keeps nothing but its SHA-256. */
+  /** The root is always a dag-cbor block, because the chain stores only its SHA-256 digest and not its codec. */
   readonly root: CID;
-  /** In the order of the leaves. */
+  /** One witness per leaf, in the order of the leaves. */
   readonly witnesses: readonly Witness[];
 }
 
 /**
- * A tree whose nodes are dag-cbor lists of two links, to the halves of the leaves; a single leaf has a node of one link above
- * it.
+ * Builds a binary Merkle tree whose nodes are dag-cbor lists of two links. A tree with a single leaf has a root with
+ * one link.
  *
- * @throws RangeError when there is no leaf
+ * @throws RangeError if there are no leaves
  */
 export async function merkleTree(leaves: readonly CID[]): Promise<MerkleTree> {
   if (leaves.length === 0) throw new RangeError("a tree has at least one leaf");

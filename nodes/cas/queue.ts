@@ -4,7 +4,7 @@ import { z } from "zod";
 
 const requestRecord = z.strictObject({
   kind: z.literal("request"),
-  /** CID of the stream's tip that is to be anchored. */
+  /** The CID of the stream tip to anchor. */
   cid: z.string(),
   streamId: z.string(),
   atMs: z.number(),
@@ -14,21 +14,21 @@ const anchoredRecord = z.strictObject({
   cid: z.string(),
   atMs: z.number(),
   anchorCid: z.string(),
-  /** CAR with the anchor and its proof, base64. */
+  /** A base64-encoded CAR file with the anchor and its proof. */
   witness: z.string(),
 });
 const replacedRecord = z.strictObject({ kind: z.literal("replaced"), cid: z.string(), atMs: z.number() });
 const record = z.discriminatedUnion("kind", [requestRecord, anchoredRecord, replacedRecord]);
 type Record = z.output<typeof record>;
 
-/** A request, and what has become of it; it waits while that is absent. */
+/** An anchor request and its outcome. The request is pending while `end` is undefined. */
 export interface AnchorRequest extends z.output<typeof requestRecord> {
   readonly end?: z.output<typeof anchoredRecord | typeof replacedRecord>;
 }
 
 /**
- * The requests, in a file that only grows: a line for each request and for each end of one. What `add` and `write` were
- * awaited for is on the disk; a line that a crash cut off is dropped when the file is opened again.
+ * A durable queue of anchor requests, stored in an append-only file with one line per request and per outcome. Records
+ * are on disk when `add` or `write` resolves. A line truncated by a crash is dropped when the file is reopened.
  */
 export class Queue {
   readonly #file: FileHandle;
@@ -58,12 +58,12 @@ export class Queue {
     return this.#requests.get(cid);
   }
 
-  /** Requests that wait, oldest first. */
+  /** Returns the pending requests, oldest first. */
   pending(): AnchorRequest[] {
     return [...this.#requests.values()].filter(({ end }) => end === undefined);
   }
 
-  /** Takes a request, or answers the one that is there for the same tip. */
+  /** Adds a request, or returns the existing request for the same tip. */
   async add(streamId: string, cid: string): Promise<AnchorRequest> {
     const known = this.#requests.get(cid);
     if (known === undefined) await this.write([{ kind: "request", cid, streamId, atMs: Date.now() }]);
@@ -73,11 +73,14 @@ export class Queue {
   }
 
   async close(): Promise<void> {
-    await this.#writing.catch(() => undefined); // whoever wrote was told
+    await this.#writing.catch(() => undefined); // The caller of `write` has already received the error.
     await this.#file.close();
   }
 
-  /** Notes requests, and how they ended. One write after the other; what is on the disk is then known here. */
+  /**
+   * Appends requests and outcomes to the file. Writes are serialized, and the in-memory state is updated only after the
+   * data is synced.
+   */
   async write(records: readonly Record[]): Promise<void> {
     const write = this.#writing.then(async () => {
       await this.#file.appendFile(records.map((one) => `${JSON.stringify(one)}\n`).join(""));
@@ -93,7 +96,7 @@ export class Queue {
     if (one.kind !== "request") {
       if (known !== undefined) this.#requests.set(one.cid, { ...known, end: one });
     } else if (known === undefined) {
-      this.#requests.set(one.cid, one); // else it was asked for twice at one moment
+      this.#requests.set(one.cid, one); // Concurrent requests for the same tip can be logged twice. The first one wins.
     }
   }
 }

@@ -8,7 +8,7 @@ import { genesisOf } from "./stream-id.ts";
 
 const requestSchema = z.object({ streamId: z.string(), cid: z.string(), timestamp: z.string().optional() });
 
-/** The HTTP interface of ceramic-anchor-service, as far as js-ceramic 6 uses it. */
+/** Creates the subset of ceramic-anchor-service's HTTP API that js-ceramic 6 uses. */
 export function application(queue: Queue, chain: Chain): Hono {
   const app = new Hono();
   app.get("/api/v0/healthcheck", (context) => context.text("Alive!"));
@@ -42,7 +42,7 @@ function problemOf(streamId: string, cid: string): string | undefined {
   }
 }
 
-/** A request as its node is told of it. */
+/** Returns the API response body for an anchor request. */
 function presented({ cid, streamId, atMs, end }: AnchorRequest): object {
   const common = { id: cid, streamId, cid, createdAt: atMs, updatedAt: end?.atMs ?? atMs };
   switch (end?.kind) {

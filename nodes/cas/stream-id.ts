@@ -6,9 +6,9 @@ import { CID } from "multiformats/cid";
 const streamIdCodec = 0xce;
 
 /**
- * The CID of a stream's first event, from its StreamID: multibase(codec, type, CID).
+ * Extracts the CID of a stream's genesis event from its StreamID, which has the form multibase(codec, type, CID).
  *
- * @throws Error when it is no StreamID
+ * @throws Error if the string is not a StreamID
  */
 export function genesisOf(streamId: string): CID {
   const bytes = base36.decode(streamId);

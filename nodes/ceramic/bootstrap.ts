@@ -1,8 +1,9 @@
 /**
- * Connects the peers of a network as the method says, once, and ends. Exit codes: 0 every peer is connected to another
- * one of the network, 4 some are not, 3 the environment cannot be used.
+ * Connects the peers of a network once and then exits. Exit codes: 0 if every peer is connected to at least one other,
+ * 4 if some are not, and 3 if the environment variables are invalid.
  *
- * `BOOTSTRAP_METHOD`, `BOOTSTRAP_N` and `BOOTSTRAP_SEED` say how, `BOOTSTRAP_PEERS_PATH` who.
+ * `BOOTSTRAP_METHOD`, `BOOTSTRAP_N` and `BOOTSTRAP_SEED` select the topology, and `BOOTSTRAP_PEERS_PATH` names the
+ * peers file.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Peer, readPeers, required } from "./peers.ts";
@@ -31,7 +32,7 @@ async function main(): Promise<number> {
   return isolated.length === 0 || peers.length < 2 ? 0 : 4;
 }
 
-/** Waits until a peer's kubo answers with the identity that the list has. */
+/** Waits until a peer's kubo responds, and checks that its identity matches the peers file. */
 async function answering(peer: Peer, until: number): Promise<void> {
   for (;;) {
     const id = await rpc<{ readonly ID: string }>(peer, "id").catch((error: Error) => error);
@@ -44,7 +45,7 @@ async function answering(peer: Peer, until: number): Promise<void> {
   }
 }
 
-/** A pair that cannot be connected is told of and not fatal: others may do. */
+/** Connects two peers, with retries. A failure is only logged, because other connections may be enough. */
 async function connect(from: Peer | undefined, to: Peer | undefined, until: number): Promise<void> {
   if (from === undefined || to === undefined) return;
   const query = to.p2pAddrs.map((address) => `arg=${encodeURIComponent(address)}`).join("&");
@@ -62,7 +63,7 @@ async function connect(from: Peer | undefined, to: Peer | undefined, until: numb
   }
 }
 
-/** Pods of the peers that have no connection to another one of the list. */
+/** Returns the pods of the peers that are not connected to any other peer in the list. */
 async function isolatedOf(peers: readonly Peer[]): Promise<string[]> {
   const ids = new Set(peers.map(({ peerId }) => peerId));
   const counts = await Promise.all(
@@ -78,7 +79,7 @@ async function isolatedOf(peers: readonly Peer[]): Promise<string[]> {
   return counts.filter(({ connected }) => connected === 0).map(({ pod }) => pod);
 }
 
-/** Asks a peer's kubo; every call is a POST, and errors come as `{Message}`. */
+/** Calls the RPC API of a peer's kubo. Every call is a POST, and errors are returned as `{Message}`. */
 async function rpc<T>(peer: Peer, call: string): Promise<T> {
   const answer = await fetch(`${peer.ipfsRpcAddr}/api/v0/${call}`, {
     method: "POST",

@@ -6,17 +6,17 @@ export interface KeyPair {
   readonly publicKey: Buffer;
 }
 
-/** A peer's key, from its group's; components/ceramic/identity.ts knows the public half. */
+/** Derives a peer's key pair from its group key. components/ceramic/identity.ts derives the same public key. */
 export function peerKey(groupKeyHex: string, group: string, ordinal: number, purpose: "ipfs" | "did"): KeyPair {
   const seed = deriveKey(groupKeyHex, `${group}/${ordinal}/${purpose}`);
   return { seed, publicKey: publicKeyOf(privateKeyOf(seed, "ed25519")) };
 }
 
-/** The private key as ceramic-one reads it: OpenSSH's format (PROTOCOL.key), not encrypted. */
+/** Encodes the private key for ceramic-one, in the unencrypted OpenSSH format (PROTOCOL.key). */
 export function openSshPrivateKey({ seed, publicKey }: KeyPair): string {
   const type = field("ssh-ed25519");
   const pair = field(Buffer.concat([seed, publicKey]));
-  const padding = Buffer.from([1, 2, 3, 4, 5]); // to a multiple of eight
+  const padding = Buffer.from([1, 2, 3, 4, 5]); // Pads the length to a multiple of eight.
   const secret = Buffer.concat([Buffer.alloc(8), type, field(publicKey), pair, field(""), padding]);
   const bytes = Buffer.concat([
     Buffer.from("openssh-key-v1\0"),
@@ -37,10 +37,10 @@ function uint32(value: number): Buffer {
   return bytes;
 }
 
-/** A field with its length before it. */
+/** Encodes a length-prefixed field. */
 const field = (value: string | Buffer): Buffer => Buffer.concat([uint32(value.length), Buffer.from(value)]);
 
-/** The private key as kubo's configuration has it: libp2p's protobuf, in base64. */
+/** Encodes the private key for kubo's configuration, as a libp2p protobuf in base64. */
 export function libp2pPrivateKey({ seed, publicKey }: KeyPair): string {
   return Buffer.concat([Buffer.from("08011240", "hex"), seed, publicKey]).toString("base64");
 }

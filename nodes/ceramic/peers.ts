@@ -1,14 +1,14 @@
 import { readFile } from "node:fs/promises";
 
-/** A peer of the network, as the peers file has it; Keramik's format with two more fields. */
+/** An entry of the peers file, which uses Keramik's format with extra fields. */
 export interface Peer {
   readonly peerId: string;
   readonly ipfsRpcAddr: string;
   readonly ceramicAddr: string;
   readonly p2pAddrs: readonly string[];
-  /** Pod it runs in. */
+  /** The name of the peer's pod. */
   readonly pod: string;
-  /** Public Ed25519 keys in hex: of the libp2p identity, and of the node's DID. */
+  /** The public Ed25519 keys of the libp2p identity and of the node's DID, in hex. */
   readonly ipfsKey: string;
   readonly didKey: string;
 }
@@ -16,7 +16,7 @@ export interface Peer {
 /**
  * Reads a peers file: `[{"ceramic": {...}}, ...]`.
  *
- * @throws Error naming the file when it is no such list
+ * @throws Error if the file does not contain a list
  */
 export async function readPeers(path: string): Promise<Peer[]> {
   const list: unknown = JSON.parse(await readFile(path, "utf8"));
@@ -24,7 +24,7 @@ export async function readPeers(path: string): Promise<Peer[]> {
   return list.flatMap((entry: { readonly ceramic?: Peer }) => (entry.ceramic === undefined ? [] : [entry.ceramic]));
 }
 
-/** A variable that has to be there. */
+/** Returns the value of an environment variable, or throws if it is unset or empty. */
 export function required(name: string, environment: NodeJS.ProcessEnv = process.env): string {
   const value = environment[name];
   if (value === undefined || value === "") throw new Error(`${name} is not set`);

@@ -1,10 +1,11 @@
 /**
- * Prepares a peer before its programs start, in an init container: puts the peer's own keys into the configurations of
- * js-ceramic and kubo, which are the same for the whole group. Nothing else knows the keys.
+ * The init container of a Ceramic peer. It derives the peer's private keys and inserts them into the group's shared
+ * js-ceramic and kubo configurations. The keys are not stored outside the pod.
  *
- * `POD_NAME` and `CERAMIC_GROUP` say which peer it is. It reads `/etc/orrery/group/{daemon-config,kubo-config}.json`,
- * `/etc/orrery/peers/peers.json` and `/run/orrery/identity/group-key`; it writes `/config/daemon.config.json`,
- * `/config/kubo.json` and, once kubo has a repository, its configuration below `/data/ipfs`; for ceramic-one its key there.
+ * `POD_NAME` and `CERAMIC_GROUP` identify the peer. The program reads
+ * `/etc/orrery/group/{daemon-config,kubo-config}.json`, `/etc/orrery/peers/peers.json` and
+ * `/run/orrery/identity/group-key`. It writes `/config/daemon.config.json` and `/config/kubo.json`. Under `/data/ipfs`,
+ * it updates the configuration of an existing kubo repository or writes the ceramic-one key.
  */
 import { access, readFile, rename, writeFile } from "node:fs/promises";
 import { type KeyPair, libp2pPrivateKey, openSshPrivateKey, peerKey } from "./identity.ts";
@@ -20,7 +21,7 @@ interface KuboConfig {
   readonly Peering?: unknown;
 }
 
-const root = process.env.CERAMIC_PREPARE_ROOT ?? ""; // tests have a folder of their own
+const root = process.env.CERAMIC_PREPARE_ROOT ?? ""; // Tests override the root folder.
 
 async function main(): Promise<void> {
   const pod = required("POD_NAME");
@@ -56,7 +57,7 @@ async function writeKubo(peers: readonly Peer[], index: number, self: Peer, key:
   if (exists) await write("/data/ipfs/config", config);
 }
 
-/** The peers that this one keeps connections to: kubo dials them again whenever one breaks. */
+/** Returns kubo's `Peering.Peers` list. kubo reconnects to these peers whenever a connection drops. */
 function peering(peers: readonly Peer[], index: number): unknown[] {
   return partners(peers, index).map((peer) => ({
     ID: peer.peerId,
@@ -75,7 +76,7 @@ function partners(peers: readonly Peer[], index: number): Peer[] {
     .flatMap(({ to }) => peers[to] ?? []);
 }
 
-/** The derived key, if it is the one the others know. */
+/** Returns the derived key after checking that it matches the public key in the peers file. */
 function proven(key: KeyPair, publicKeyHex: string, pod: string): KeyPair {
   if (key.publicKey.toString("hex") === publicKeyHex) return key;
   throw new Error(`the group's key does not make the identity of ${pod} in the list of peers`);
@@ -88,7 +89,7 @@ async function readJson<T>(name: string): Promise<T> {
 const write = (path: string, content: unknown): Promise<void> =>
   writeText(path, `${JSON.stringify(content, null, 2)}\n`);
 
-/** In one step: a crash leaves the old file or the new one. */
+/** Writes a file atomically, so that a crash leaves either the old or the new content. */
 async function writeText(path: string, text: string): Promise<void> {
   const unfinished = `${root}${path}.new`;
   await writeFile(unfinished, text, { mode: 0o600 });

@@ -1,23 +1,23 @@
 import { createHash } from "node:crypto";
 
 export const methods = ["ring", "random", "sentinel"] as const;
-/** Way in which peers are connected to each other. */
+/** The topology in which the peers are connected. */
 export type Method = (typeof methods)[number];
 
-/** Peer `from` opens a connection to peer `to`; both are places in the list of peers. */
+/** A connection that peer `from` opens to peer `to`. Both are indexes into the list of peers. */
 export interface Edge {
   readonly from: number;
   readonly to: number;
 }
 
 /**
- * Lists the peers that each of `peers` peers connects to.
+ * Returns the connections that each of `peers` peers opens.
  *
- * - `ring`: the next n, going round;
- * - `random`: n of the others, drawn from the seed; one more peer changes few of the others' choices;
- * - `sentinel`: the first n of all.
+ * - `ring`: to the next n peers, wrapping around.
+ * - `random`: to n other peers, chosen by the seed. Adding a peer changes few of the existing choices.
+ * - `sentinel`: to the first n peers.
  *
- * Nobody is connected to itself, nor twice to the same.
+ * No peer connects to itself or twice to the same peer.
  */
 export function edges(method: Method, n: number, peers: number, seed: number): Edge[] {
   const all = Array.from({ length: peers }, (_, index) => index);

@@ -6,10 +6,10 @@ import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import { Durations } from "./metrics.ts";
 
-/** The end of a provide or a lookup. */
+/** The result of a provide or lookup operation. */
 export interface Outcome {
   readonly durationMs: number;
-  /** Empty: it succeeded. */
+  /** The error message, or an empty string on success. */
   readonly failure: string;
   readonly peersAsked: number;
   readonly hops: number;
@@ -25,7 +25,7 @@ export interface Lookups {
   readonly description: object;
 }
 
-/** A request that is answered with an error status. */
+/** An error that is returned to the client with an HTTP status. */
 class Refusal extends Error {
   readonly status: number;
   constructor(status: number, message: string) {
@@ -34,9 +34,9 @@ class Refusal extends Error {
   }
 }
 
-/** Largest request body in bytes. */
+/** The maximum size of a request body, in bytes. */
 const bodyLimit = 2 ** 20;
-/** Codes of raw content and of SHA-256 in the table of multicodec. */
+/** The multicodec codes for raw content and SHA-256. */
 const raw = 0x55;
 const sha256 = 0x12;
 
@@ -46,10 +46,10 @@ const retrieveBody = z.object({});
 type Handler = (request: IncomingMessage, response: ServerResponse, argument: string) => Promise<void>;
 
 /**
- * Answers requests as a parsec server does. A failed provide or lookup is a 200 with `Error`; a malformed request is a
- * 400, and a path that exists for another method only is a 405.
+ * Returns a request listener that implements the API of a parsec server. A failed provide or lookup returns 200 with an
+ * `Error` field, a malformed request returns 400, and a wrong method returns 405.
  *
- * @param unready Gives the reason why schedulers cannot use this member yet
+ * @param unready Returns the reason why schedulers cannot use this member yet, if any
  */
 export function apiOf(lookups: Lookups, unready: () => string | undefined): RequestListener {
   const durations = new Durations();
@@ -128,7 +128,7 @@ function cidOf(text: string): CID {
 async function bodyOf<T>(request: IncomingMessage, schema: z.ZodType<T>): Promise<T> {
   const chunks: Buffer[] = [];
   let size = 0;
-  // Without the option, the connection would be closed before the refusal of a large body is sent.
+  // Without this option, the connection would close before the 413 response is sent.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     size += chunk.length;
     if (size > bodyLimit) throw new Refusal(413, `the body is larger than ${bodyLimit} bytes`);
@@ -141,7 +141,7 @@ async function bodyOf<T>(request: IncomingMessage, schema: z.ZodType<T>): Promis
   }
 }
 
-/** Label of the scheduler that sent a request. */
+/** Returns the metric label for the scheduler that sent a request. */
 function schedulerOf({ headers }: IncomingMessage): string {
   const id = headers["x-scheduler-id"];
   return typeof id === "string" && id !== "" ? id.slice(0, 100) : "unknown";

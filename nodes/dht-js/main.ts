@@ -1,6 +1,6 @@
 /**
- * One member of a DHT network on js-libp2p, with the HTTP interface of a parsec server: it provides content and looks it
- * up when a scheduler asks, and says how long that took. README.md says how it differs from nodes/dht.
+ * A DHT member built on js-libp2p, with the HTTP API of a parsec server. It provides and looks up content at a
+ * scheduler's request, and reports the duration. README.md describes how it differs from nodes/dht.
  */
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -12,7 +12,7 @@ import { Member } from "./member.ts";
 import { Registration } from "./registration.ts";
 import { readSettings } from "./settings.ts";
 
-/** Time from SIGTERM until the process ends, whatever still runs. */
+/** The time after SIGTERM at which the process exits, even if work is still in progress. */
 const stopTimeoutMs = 4_500;
 
 async function main(): Promise<void> {
@@ -40,7 +40,7 @@ async function main(): Promise<void> {
 
 try {
   await main();
-  process.exit(0); // libp2p leaves timers behind
+  process.exit(0); // libp2p leaves timers running, which would keep the process alive.
 } catch (error) {
   log("error", "the member cannot run", { problem: messageOf(error) });
   process.exit(error instanceof z.ZodError ? 3 : 1);

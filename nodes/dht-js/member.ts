@@ -24,10 +24,13 @@ const findTimeoutMs = 60_000;
 const connectTimeoutMs = 10_000;
 const firstRetryMs = 500;
 const lastRetryMs = 10_000;
-/** Lifetime of provider records in js-libp2p. Records are useless without the addresses of their providers. */
+/**
+ * The lifetime of provider records in js-libp2p. Provider addresses are kept just as long, because the records are
+ * useless without them.
+ */
 const recordLifetimeMs = 48 * 3_600_000;
 
-/** The routing table also has this method, which the published types leave out. */
+/** Adds the routing table, which the published `KadDHT` type omits. */
 interface Dht extends KadDHT {
   readonly routingTable: {
     readonly size: number;
@@ -61,7 +64,7 @@ export class Member implements Lookups {
     return this.#dht.routingTable.size;
   }
 
-  /** The reason why this member cannot serve yet. */
+  /** The reason why this member cannot serve requests yet, or undefined if it is ready. */
   get unready(): string | undefined {
     const { readyPeers } = this.#settings;
     return this.tableSize < readyPeers ? `the routing table has ${this.tableSize} of ${readyPeers} peers` : undefined;
@@ -78,8 +81,8 @@ export class Member implements Lookups {
   }
 
   /**
-   * Publishes a provider record. Now and then js-libp2p ends normally although fewer peers than wanted took the record:
-   * then it is published again, as long as that reaches more peers.
+   * Publishes a provider record. js-libp2p sometimes reports success although too few peers stored the record, so the
+   * record is republished for as long as each attempt reaches more peers.
    */
   async provide(content: CID): Promise<Outcome> {
     const route = this.#routeTo(content);
@@ -100,7 +103,7 @@ export class Member implements Lookups {
     return { durationMs: performance.now() - start, failure, peersAsked: route.asked, hops: route.hops, records: 0 };
   }
 
-  /** Returns the number of peers that took the record. */
+  /** Publishes the record once and returns the number of peers that stored it. */
   async #publish(content: CID, route: Route, signal: AbortSignal): Promise<number> {
     let stored = 0;
     for await (const event of this.#dht.provide(content, { signal })) {
@@ -110,7 +113,7 @@ export class Member implements Lookups {
     return stored;
   }
 
-  /** Looks for the first record of a provider, and ends there. */
+  /** Looks up the providers of the content and stops at the first record. */
   async find(content: CID, caller: AbortSignal): Promise<Outcome> {
     const route = this.#routeTo(content);
     const signal = AbortSignal.any([caller, timeout(findTimeoutMs)]);
@@ -123,7 +126,7 @@ export class Member implements Lookups {
       if (this.tableSize === 0) throw new Error("the routing table has no peers");
       for await (const event of this.#dht.findProviders(content, { signal })) {
         route.add(event);
-        // PROVIDER events leave out providers that this member has a record of, even when it lost their addresses.
+        // PROVIDER events omit providers that this member already has a record of, even if it has lost their addresses.
         provider = event.name === "PEER_RESPONSE" ? event.providers[0]?.id : undefined;
         if (provider === undefined) continue;
         durationMs = performance.now() - start;
@@ -149,19 +152,19 @@ export class Member implements Lookups {
     return this.#node.services.dht;
   }
 
-  /** Follows a lookup from the peers that it starts with. */
+  /** Creates a tracker for a lookup, starting from the closest peers in the routing table. */
   #routeTo(content: CID): Route {
     const kadId = createHash("sha256").update(content.multihash.bytes).digest();
     return new Route(this.#dht.routingTable.closestPeers(kadId, { count: this.#settings.bucketSize }));
   }
 
-  /** Closes the connection to a provider, so that the next lookup is as cold as this one was. */
+  /** Closes the connection to a provider, so that the next lookup cannot reuse it. */
   async #forget(provider: PeerId): Promise<void> {
     if (provider.equals(this.#node.peerId)) return;
-    await this.#node.hangUp(provider).catch(() => undefined); // it is closed already
+    await this.#node.hangUp(provider).catch(() => undefined); // The connection is already closed.
   }
 
-  /** Dials a bootstrap peer whenever there is no connection to it, so that a member comes back after a partition. */
+  /** Redials a bootstrap peer whenever the connection is lost, so that the member rejoins after a partition. */
   async #stayConnected({ podName, host, port }: BootstrapPeer): Promise<void> {
     const { signal } = this.#stop;
     const id = await memberId(this.#settings.groupKey, podName);
@@ -184,12 +187,15 @@ export class Member implements Lookups {
           retryMs = Math.min(2 * retryMs, lastRetryMs);
         }
       }
-      await sleep(waitMs, undefined, { signal }).catch(() => undefined); // ended by stop()
+      await sleep(waitMs, undefined, { signal }).catch(() => undefined); // `stop()` aborts the sleep.
     }
   }
 }
 
-/** The libp2p node. The network is private: addresses of all kinds count, and there are no limits against strangers. */
+/**
+ * Creates the libp2p node. The network is private, so all address types are accepted and the connection limits are
+ * raised.
+ */
 async function createNode(settings: Settings) {
   const { address, peerPort, bucketSize, concurrency, protocol } = settings;
   return await createLibp2p({
@@ -215,15 +221,18 @@ async function createNode(settings: Settings) {
           peerInfoMapper: passthroughMapper,
           kBucketSize: bucketSize,
           alpha: concurrency,
-          disjointPaths: 1, // each path asks as many peers at a time as alpha says
-          querySelfInterval: 30_000, // the default of 5 minutes leaves the tables of a starting network sparse
-          networkDialTimeout: { minTimeout: 30_000 }, // on a busy machine, records were lost to shorter ones
+          disjointPaths: 1, // Each path queries `alpha` peers at a time.
+          querySelfInterval: 30_000, // The default of 5 minutes leaves the routing tables of a new network sparse.
+          networkDialTimeout: { minTimeout: 30_000 }, // Shorter timeouts lose records on a busy machine.
         })(components) as Dht,
     },
   });
 }
 
-/** Each request of a lookup listens to its signal; Node.js would take more than ten for a leak. */
+/**
+ * Returns a timeout signal without a listener limit. Each request of a lookup adds a listener, and Node.js warns of a
+ * leak above ten.
+ */
 function timeout(ms: number): AbortSignal {
   const signal = AbortSignal.timeout(ms);
   setMaxListeners(0, signal);

@@ -1,4 +1,4 @@
-/** Sums and counts of durations under parsec's names, in the text format of Prometheus. */
+/** Collects sums and counts of durations, and formats them for Prometheus under parsec's metric names. */
 export class Durations {
   readonly #series = new Map<string, { seconds: number; count: number }>();
 

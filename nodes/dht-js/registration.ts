@@ -8,15 +8,15 @@ import type { Settings } from "./settings.ts";
 const heartbeatIntervalMs = 60_000;
 const firstRetryMs = 500;
 const lastRetryMs = 10_000;
-/** PostgreSQL's error code. */
+/** PostgreSQL's error code for a table that does not exist. */
 const undefinedTable = "42P01";
 
-/** Keeps the row of this member in `nodes_ecs` current, in which schedulers find it. */
+/** Maintains this member's row in the `nodes_ecs` table, which schedulers use to discover members. */
 export class Registration {
   readonly #settings: Settings;
   readonly #peerId: string;
   readonly #sql: postgres.Sql;
-  /** Undefined until the row is inserted. */
+  /** The ID of this member's row, or undefined until the row is inserted. */
   #row: number | undefined;
   #problem: string | undefined;
 
@@ -26,14 +26,17 @@ export class Registration {
     this.#sql = postgres({
       ...database,
       max: 1,
-      idle_timeout: 1, // a hundred members with a connection each would use up what PostgreSQL allows
+      idle_timeout: 1, // Idle connections from a hundred members would exhaust PostgreSQL's connection limit.
       connect_timeout: 5,
       connection: { statement_timeout: 10_000 },
       onnotice: () => undefined,
     });
   }
 
-  /** The reason why schedulers cannot find this member yet. A database that goes away later changes nothing. */
+  /**
+   * The reason why schedulers cannot find this member yet. Once registered, the member stays ready even if the database
+   * becomes unavailable.
+   */
   get unready(): string | undefined {
     if (this.#row !== undefined) return undefined;
     const reason = "the member is not in the database yet";
@@ -41,8 +44,8 @@ export class Registration {
   }
 
   /**
-   * Inserts the row when the member can serve, since a scheduler marks members offline that are not ready. It sends
-   * heartbeats until the signal, and then marks the member offline.
+   * Registers the member once it is ready, because schedulers mark unready members as offline. Then sends heartbeats
+   * until the signal aborts, and finally marks the member as offline.
    */
   async run(isServing: () => boolean, signal: AbortSignal): Promise<void> {
     const pause = (ms: number) => sleep(ms, undefined, { signal }).catch(() => undefined);
@@ -73,8 +76,8 @@ export class Registration {
   }
 
   /**
-   * Creates missing tables and the row. Rows of earlier starts of this member go offline, so that a scheduler does not
-   * count it twice after a crash.
+   * Creates any missing tables and inserts this member's row. Rows from earlier starts of this member are marked
+   * offline, so that schedulers do not count it twice after a crash.
    */
   async #insert(): Promise<number> {
     const { bucketSize, concurrency, ...settings } = this.#settings;
@@ -95,7 +98,7 @@ export class Registration {
     });
   }
 
-  /** Tells schedulers that this member has stopped. */
+  /** Marks this member as offline and closes the database connection. */
   async #leave(): Promise<void> {
     if (this.#row !== undefined) {
       await this.#sql`UPDATE nodes_ecs SET offline_since = now() WHERE id = ${this.#row}`.catch((error) =>

@@ -1,12 +1,12 @@
 import type { PeerId } from "@libp2p/interface";
 import type { QueryEvent } from "@libp2p/kad-dht";
 
-/** Counts the peers that a lookup asked, and how many referrals away from this member they were. */
+/** Counts the peers that a lookup queried and the number of hops to the farthest one. */
 export class Route {
-  /** 1: known at the start; 2: named by one of those; and so on. */
+  /** The hop count by peer ID: 1 for peers known at the start, 2 for the peers that they returned, and so on. */
   readonly #distances: Map<string, number>;
   asked = 0;
-  /** Distance of the farthest peer asked. */
+  /** The hop count of the farthest peer that was queried. */
   hops = 0;
 
   constructor(known: readonly PeerId[]) {

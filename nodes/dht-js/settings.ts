@@ -3,7 +3,7 @@ import { networkInterfaces } from "node:os";
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 
-/** A member that others join the network through. Its peer id follows from its pod name. */
+/** A member through which others join the network. Its peer ID is derived from its pod name. */
 export interface BootstrapPeer {
   readonly podName: string;
   readonly host: string;
@@ -65,7 +65,7 @@ const settingsSchema = z
   .transform((env) => ({
     podName: env.DHT_POD_NAME,
     groupKey: env.DHT_GROUP_KEY_FILE,
-    /** Without this member itself, so that all members can have the same list. */
+    /** The bootstrap peers, excluding this member so that all members can be given the same list. */
     bootstrap: env.DHT_BOOTSTRAP.filter(({ podName }) => podName !== env.DHT_POD_NAME),
     fleet: env.DHT_FLEET,
     bucketSize: env.DHT_BUCKET_SIZE,
@@ -75,11 +75,11 @@ const settingsSchema = z
     httpPort: env.DHT_HTTP_PORT,
     peerPort: env.DHT_PEER_PORT,
     address: env.DHT_POD_IP,
-    /** The database has whole cores and MiB. */
+    /** The database stores cores and MiB as integers. */
     cpus: Math.max(1, Math.ceil(env.DHT_CPU)),
     memoryMib: Math.max(1, Math.round(env.DHT_MEMORY / mebi)),
     region: env.AWS_REGION,
-    /** Undefined: the member registers nowhere. */
+    /** The database connection settings. If undefined, the member does not register itself. */
     database:
       env.PARSEC_DATABASE_HOST === undefined
         ? undefined
@@ -96,16 +96,16 @@ const settingsSchema = z
 export type Settings = z.output<typeof settingsSchema>;
 
 /**
- * Reads the settings of a member; blank variables count as missing.
+ * Reads a member's settings from the environment. Blank variables are treated as unset.
  *
- * @throws z.ZodError with everything that is wrong
+ * @throws z.ZodError listing every invalid variable
  */
 export function readSettings(environment: NodeJS.ProcessEnv): Settings {
   const given = Object.entries(environment).filter(([, value]) => value !== undefined && value.trim() !== "");
   return settingsSchema.parse(Object.fromEntries(given));
 }
 
-/** The first address of this machine that others may reach, else 127.0.0.1. */
+/** Returns this machine's first external IPv4 address, or 127.0.0.1 if it has none. */
 function ownAddress(): string {
   const addresses = Object.values(networkInterfaces()).flatMap((of) => of ?? []);
   return addresses.find(({ family, internal }) => family === "IPv4" && !internal)?.address ?? "127.0.0.1";

@@ -10,7 +10,7 @@ import type { Metrics } from "./metrics.ts";
 import { Problem } from "./problem.ts";
 import type { PayloadStore } from "./store.ts";
 
-/** Interface of the manager: Constellation's API, or the first version of Tessera's. */
+/** The API that the manager implements: Constellation's, or version 1 of Tessera's. */
 export type Mode = "constellation" | "tessera";
 
 export interface ApiParts {
@@ -20,10 +20,10 @@ export interface ApiParts {
   readonly store: PayloadStore;
 }
 
-/** Answer to `/version` in tessera mode: this is not Tessera. */
+/** The response to `/version` in tessera mode. It shows that this is a stub and not Tessera. */
 export const version = "0.1.0-orrery-stand-in";
 
-/** Largest request: a payload of 4 MiB in base64, encrypted, in base64 again. */
+/** The maximum request size. It fits a 4 MiB payload that is base64-encoded, encrypted and base64-encoded again. */
 const largestBody = 12 * 1024 * 1024;
 
 const sendSchema = z.object({
@@ -32,7 +32,10 @@ const sendSchema = z.object({
   to: z.array(z.string()).nullish(),
 });
 
-/** The API for other members: one call, whose request and answer are sealed by the keys of both sides. */
+/**
+ * Creates the API for other managers. It has one endpoint, whose request and response are encrypted with the keys of
+ * both sides.
+ */
 export function createPeerApi(parts: ApiParts): Hono {
   const app = createApp(parts);
   app.post("/v1/push", async (context) => {
@@ -43,8 +46,9 @@ export function createPeerApi(parts: ApiParts): Hono {
 }
 
 /**
- * The API for clients that sign transactions themselves, and for those who watch: payloads go in here, none comes out.
- * Tessera's "third party" API has `/storeraw`; with Constellation a client has to name the parties at once, `/sendraw`.
+ * Creates the API for monitoring and for clients that sign their own transactions. It accepts payloads but never
+ * returns them. Tessera's third-party API has `/storeraw`. With Constellation, clients use `/sendraw` and must name the
+ * recipients immediately.
  */
 export function createClientApi(parts: ApiParts): Hono {
   const { manager, metrics, mode, store } = parts;
@@ -64,8 +68,9 @@ export function createClientApi(parts: ApiParts): Hono {
 }
 
 /**
- * The API for the GoQuorum node beside this manager. It reads payloads, so nobody else may reach it. Tessera has taken over
- * Constellation's calls; without `/version` GoQuorum takes the manager for Constellation.
+ * Creates the API for the GoQuorum node in the same pod. It returns decrypted payloads, so it must not be reachable by
+ * anything else. Tessera supports Constellation's endpoints too, and GoQuorum assumes Constellation if `/version` is
+ * missing.
  */
 export function createNodeApi(parts: ApiParts): Hono {
   const { manager, mode } = parts;
@@ -85,7 +90,7 @@ export function createNodeApi(parts: ApiParts): Hono {
   return app;
 }
 
-/** Calls that the client of GoQuorum 22.7.4 (private/engine/tessera) makes beyond that, of the API's version 1.0. */
+/** Adds the Tessera API 1.0 endpoints that the client in GoQuorum 22.7.4 (private/engine/tessera) also calls. */
 function addTesseraCalls(app: Hono, manager: Manager): void {
   app.get("/version", (context) => context.text(version));
   app.get("/version/api", (context) => context.json(["1.0"]));
@@ -117,20 +122,24 @@ function addTesseraCalls(app: Hono, manager: Manager): void {
   });
 }
 
-/** `POST /sendraw`: gives a payload to its parties. */
+/** Handles `POST /sendraw`, which distributes a payload to its recipients. */
 async function sendRaw(context: Context, manager: Manager): Promise<Response> {
   const payload = new Uint8Array(await context.req.arrayBuffer());
   return context.text(await manager.send(payload, context.req.header("c11n-from"), partiesOf(context)));
 }
 
-/** `POST /storeraw`: keeps a payload for a transaction that is signed elsewhere. */
+/** Handles `POST /storeraw`, which stores a payload for a transaction that is signed elsewhere. */
 async function storeRaw(context: Context, manager: Manager): Promise<Response> {
   const { payload, from } = sendSchema.parse(await context.req.json());
   const key = await manager.storeRaw(fromBase64(payload), from);
   return context.json({ key, senderKey: manager.ownKey });
 }
 
-/** @throws Problem 404 when this member is no party to it, which is no error for GoQuorum. */
+/**
+ * Returns the decrypted payload for a hash.
+ *
+ * @throws HttpError 404 if this member is not a party to the payload. GoQuorum does not treat that as an error.
+ */
 async function opened(manager: Manager, hash = "") {
   const found = await manager.receive(hash);
   if (found === undefined) {
@@ -142,7 +151,7 @@ async function opened(manager: Manager, hash = "") {
 const partiesOf = (context: Context): string[] =>
   (context.req.header("c11n-to") ?? "").split(",").flatMap((key) => (key.trim() === "" ? [] : [key.trim()]));
 
-/** An application that counts its requests and answers problems as JSON. */
+/** Creates a Hono app that counts its requests and returns errors as JSON. */
 function createApp({ metrics }: Pick<ApiParts, "metrics">): Hono {
   const app = new Hono();
   app.use(async (context, next) => {
@@ -170,7 +179,9 @@ function createApp({ metrics }: Pick<ApiParts, "metrics">): Hono {
   return app;
 }
 
-/** GoQuorum logs headers of an answer it does not like, and not always the body; so the reason is in both. */
+/**
+ * Sends an error response. The reason is in both a header and the body, because GoQuorum does not always log the body.
+ */
 function refuse(context: Context, status: Problem["status"], error: string): Response {
   const header = error.replace(/[^\x20-\x7e]+/g, " ").slice(0, 500);
   return context.json({ error }, status, { "orrery-problem": header });

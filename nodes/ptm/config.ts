@@ -3,7 +3,7 @@ import { z } from "zod";
 import { type KeyPair, memberKeys, toBase64 } from "./keys.ts";
 import { type Peer, readPeers } from "./peers.ts";
 
-/** Address of a server: a host and a port (0: any), or a unix socket. */
+/** The address of a server: a host and a port (0 for any free port), or a Unix socket. */
 export type Address = { readonly host: string; readonly port: number } | { readonly socket: string };
 
 const tcp = z
@@ -38,9 +38,9 @@ const environmentSchema = z
 export type Config = Awaited<ReturnType<typeof readConfig>>;
 
 /**
- * Reads this member's identity and addresses from its environment and two files.
+ * Reads this member's identity and addresses from the environment, the group key file and the peers file.
  *
- * @throws Error saying what is wrong; nothing was changed.
+ * @throws Error if the configuration is invalid
  */
 export async function readConfig(environment: NodeJS.ProcessEnv) {
   const read = environmentSchema.parse(environment);
@@ -55,7 +55,10 @@ export async function readConfig(environment: NodeJS.ProcessEnv) {
   return { ...read, ordinal, keys, peers };
 }
 
-/** The others can only write to a key that is this member's. */
+/**
+ * Checks that the peers file lists this member with its derived key. Otherwise, it could not decrypt messages from
+ * other members.
+ */
 function assertListed(peers: readonly Peer[], ordinal: number, keys: KeyPair, file: string): void {
   const listed = peers.find((peer) => peer.ordinal === ordinal);
   const own = toBase64(keys.publicKey);

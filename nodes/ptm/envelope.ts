@@ -5,11 +5,11 @@ import { fromBase64, type KeyPair, toBase64 } from "./keys.ts";
 import { Problem } from "./problem.ts";
 
 /**
- * A message between two members: encrypted by NaCl's box with the sender's private and the receiver's public key, so
- * that it opens only for the receiver, and only if it was made by the sender (or by the receiver itself).
+ * A message between two members, encrypted with NaCl's box using the sender's private key and the receiver's public
+ * key. The receiver can decrypt it and verify that it came from the sender (or from the receiver itself).
  */
 export const envelopeSchema = z.strictObject({
-  /** Public keys, base64. */
+  /** The public keys of the sender and the receiver, in base64. */
   from: z.base64(),
   to: z.base64(),
   nonce: z.base64(),
@@ -17,10 +17,10 @@ export const envelopeSchema = z.strictObject({
 });
 export type Envelope = z.output<typeof envelopeSchema>;
 
-/** Nobody reads `sentAtMs` any more; members of earlier versions refuse messages without it. */
+/** `sentAtMs` is unused, but earlier versions reject messages without it. */
 const contentSchema = z.strictObject({ kind: z.string(), sentAtMs: z.number(), body: z.unknown() });
 
-/** Closes a message for one receiver. `kind` keeps an answer from being taken for a request. */
+/** Encrypts a message for one receiver. `kind` prevents a response from being mistaken for a request. */
 export function closeEnvelope(kind: string, body: unknown, own: KeyPair, to: string): Envelope {
   const nonce = new Uint8Array(randomBytes(nacl.box.nonceLength));
   const content = Buffer.from(JSON.stringify({ kind, sentAtMs: Date.now(), body }));
@@ -29,10 +29,10 @@ export function closeEnvelope(kind: string, body: unknown, own: KeyPair, to: str
 }
 
 /**
- * Opens a message.
+ * Decrypts a message.
  *
- * @returns Its body, unchecked.
- * @throws Problem 401 when it is not for this key, not by its sender, or not of this kind.
+ * @returns The body, which is not validated.
+ * @throws HttpError 401 if the message is for another key, is not from its stated sender, or has a different kind.
  */
 export function openEnvelope(kind: string, envelope: Envelope, own: KeyPair): unknown {
   const from = fromBase64(envelope.from);

@@ -8,7 +8,7 @@ export interface KeyPair {
 }
 
 /**
- * The key pair of one member, from its group's key; components/kubernetes/identity.ts knows the public half.
+ * Derives a member's key pair from the group key. components/kubernetes/identity.ts derives the same public key.
  *
  * @param groupKeyHex 32 bytes in hex.
  */

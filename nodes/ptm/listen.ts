@@ -5,7 +5,7 @@ import { createAdaptorServer } from "@hono/node-server";
 import type { Hono } from "hono";
 import type { Address } from "./config.ts";
 
-/** Starts a server; done means that it takes connections. A socket that a killed process left is taken over. */
+/** Starts a server and resolves once it accepts connections. A stale socket file from a killed process is replaced. */
 export async function listen(app: Hono, address: Address): Promise<Server> {
   const server = createAdaptorServer({ fetch: app.fetch }) as Server;
   if ("socket" in address) {
@@ -21,15 +21,16 @@ export async function listen(app: Hono, address: Address): Promise<Server> {
   return server;
 }
 
-/** `http://host:port` or `unix:/path` of a server that listens. */
+/** Returns the address of a listening server, as `http://host:port` or `unix:/path`. */
 export function addressOf(server: Server): string {
   const address = server.address() as AddressInfo | string;
   return typeof address === "string" ? `unix:${address}` : `http://${address.address}:${address.port}`;
 }
 
-/** Stops taking connections, lets requests under way end, and returns when they have. */
+/** Stops accepting connections and waits for in-flight requests to finish. */
 export async function close(server: Server): Promise<void> {
-  const sweep = setInterval(() => server.closeIdleConnections(), 50); // those whose last request has just ended
+  // Connections become idle as their last requests finish.
+  const sweep = setInterval(() => server.closeIdleConnections(), 50);
   await new Promise<void>((resolve) => server.close(() => resolve()));
   clearInterval(sweep);
 }

@@ -10,7 +10,9 @@ import { Metrics } from "./metrics.ts";
 import { Peers } from "./peers.ts";
 import { PayloadStore } from "./store.ts";
 
-/** Serves until SIGTERM; every payload that was acknowledged is on disk at any moment. */
+/**
+ * Serves requests until SIGTERM. Payloads are written to disk before they are acknowledged, so shutdown needs no flush.
+ */
 async function serve(config: Config): Promise<void> {
   const { PTM_MODE: mode, ordinal, keys, peers } = config;
   const metrics = new Metrics();
@@ -19,7 +21,8 @@ async function serve(config: Config): Promise<void> {
   const manager = new Manager(keys, store, others, metrics);
   const parts = { manager, metrics, mode, store };
 
-  // The node comes last: once it is answered, the others can be reached by their peers.
+  // The node API starts last, so that the peer and client APIs are already reachable when the node first gets a
+  // response.
   const servers = [
     await listen(createPeerApi(parts), config.PTM_PEER_ADDR),
     await listen(createClientApi(parts), config.PTM_CLIENT_ADDR),

@@ -7,7 +7,9 @@ import type { Peer, Peers } from "./peers.ts";
 import { Problem } from "./problem.ts";
 import type { PayloadStore } from "./store.ts";
 
-/** A private-transaction manager behind either API. Keys and hashes are base64. */
+/**
+ * The private transaction manager that backs both the Constellation and the Tessera API. Keys and hashes are in base64.
+ */
 export class Manager {
   readonly #own: KeyPair;
   readonly #store: PayloadStore;
@@ -30,10 +32,10 @@ export class Manager {
   }
 
   /**
-   * Gives a payload to its parties; done means that this member and every party have it on disk.
+   * Distributes a payload to its recipients. Resolves once this member and every recipient have stored it on disk.
    *
-   * @param from The sender, if named: this member's own key.
-   * @returns The hash that goes on the chain.
+   * @param from The sender's key. If given, it must be this member's key.
+   * @returns The hash to record on the chain.
    */
   async send(payload: Uint8Array, from: string | undefined, to: readonly string[]): Promise<string> {
     this.#assertSendable(payload, from);
@@ -41,13 +43,13 @@ export class Manager {
     return await this.#distribute(seal(payload, this.#own, to), peers);
   }
 
-  /** Keeps a payload here only, until {@link sendSigned} names its parties. */
+  /** Stores a payload locally until {@link sendSigned} names its recipients. */
   async storeRaw(payload: Uint8Array, from: string | undefined): Promise<string> {
     this.#assertSendable(payload, from);
     return await this.#store.keep(seal(payload, this.#own, []));
   }
 
-  /** Gives a payload of {@link storeRaw} to its parties, as {@link send} does. */
+  /** Distributes a payload that was stored with {@link storeRaw}, in the same way as {@link send}. */
   async sendSigned(hash: string, to: readonly string[]): Promise<string> {
     const raw = await this.#store.find(hash);
     if (raw === undefined || raw.sender !== this.ownKey) {
@@ -58,8 +60,8 @@ export class Manager {
   }
 
   /**
-   * The payload of a hash, undefined when this member is no party to it. `parties` are those this member knows of: all of them
-   * when it is the sender, else itself.
+   * Returns the decrypted payload for a hash, or undefined if this member is not a party to it. `parties` lists all
+   * parties if this member is the sender, and only this member otherwise.
    */
   async receive(hash: string) {
     const sealed = await this.#store.find(hash);
@@ -74,7 +76,7 @@ export class Manager {
   }
 
   /**
-   * Takes a payload from another member. A replayed message changes nothing: the payload is there already.
+   * Accepts a payload from another member. Replaying a message has no effect, because the payload is already stored.
    *
    * @returns The receipt, once the payload is on disk.
    */
@@ -92,7 +94,7 @@ export class Manager {
     }
   }
 
-  /** Keeps what opens for this member only: a payload that is kept is one that can be read. */
+  /** Stores a received payload after checking its sender and that this member can decrypt it. */
   async #keepOf(sender: string, sealed: Sealed): Promise<void> {
     if (sealed.sender !== sender) {
       throw new Problem(401, `member ${sender} sent a payload of ${sealed.sender}`);
@@ -114,9 +116,9 @@ export class Manager {
   }
 
   /**
-   * The members with these keys, this one left out.
+   * Returns the members that have these keys, excluding this member.
    *
-   * @throws Problem 400 when a key is no key, or no member's.
+   * @throws HttpError 400 if a key is malformed or belongs to no member.
    */
   async #find(keys: readonly string[]): Promise<Peer[]> {
     const malformed = keys.find((key) => fromBase64(key).length !== 32);

@@ -6,16 +6,17 @@ import { fromBase64, type KeyPair, toBase64 } from "./keys.ts";
 const base64 = (bytes?: number) =>
   z.base64().refine((text) => bytes === undefined || fromBase64(text).length === bytes, `must be ${bytes} bytes`);
 
-/** Bytes of the hash that stands for a payload on the chain. */
+/** The length of the hash that represents a payload on the chain, in bytes. */
 export const hashBytes = 64;
 
 /**
- * One payload as it is stored and sent. The payload is encrypted once with a key of its own, and that key once for each
- * party; all texts are base64. Who has only a box for itself does not learn who the other parties are.
+ * An encrypted payload, as it is stored and sent. The payload is encrypted once with a random key, and that key is
+ * encrypted separately for each party. All strings are in base64. A recipient gets only its own box, so it does not
+ * learn who the other parties are.
  */
 export const sealedSchema = z.strictObject({
   version: z.literal(1),
-  /** Public key of the member that was given the payload. */
+  /** The public key of the member to which the payload was submitted. */
   sender: base64(nacl.box.publicKeyLength),
   cipherText: base64(),
   nonce: base64(nacl.secretbox.nonceLength),
@@ -32,12 +33,14 @@ export const sealedSchema = z.strictObject({
 
 export type Sealed = z.output<typeof sealedSchema>;
 
-/** Hash that the chain holds in place of the payload: the SHA3-512 of its encrypted form, 64 bytes in base64. */
+/**
+ * Returns the hash that the chain stores instead of the payload: the SHA3-512 of the ciphertext, 64 bytes in base64.
+ */
 export function hashOf({ cipherText }: Pick<Sealed, "cipherText">): string {
   return createHash("sha3-512").update(fromBase64(cipherText)).digest("base64");
 }
 
-/** Encrypts a payload for some parties, of which the sender is always one. Keys in base64. */
+/** Encrypts a payload for the given parties and for the sender. Keys are in base64. */
 export function seal(payload: Uint8Array, own: KeyPair, parties: readonly string[]): Sealed {
   const key = new Uint8Array(randomBytes(nacl.secretbox.keyLength));
   const nonce = new Uint8Array(randomBytes(nacl.secretbox.nonceLength));
@@ -50,7 +53,7 @@ export function seal(payload: Uint8Array, own: KeyPair, parties: readonly string
   };
 }
 
-/** The same payload for further parties; only its sender can do that. */
+/** Makes an encrypted payload readable by the given parties. Only the sender can do this. */
 export function sealAgain(sealed: Sealed, own: KeyPair, parties: readonly string[]): Sealed {
   return { ...sealed, boxes: boxesFor(keyOf(sealed, own), own, parties) };
 }
@@ -62,7 +65,7 @@ function boxesFor(key: Uint8Array, own: KeyPair, parties: readonly string[]): Se
   });
 }
 
-/** The part of a payload that one party gets: nothing of the others. */
+/** Returns the copy of a payload for one party, without the boxes of the other parties. */
 export function payloadFor(sealed: Sealed, party: string): Sealed {
   return { ...sealed, boxes: sealed.boxes.filter((box) => box.party === party) };
 }
@@ -70,7 +73,7 @@ export function payloadFor(sealed: Sealed, party: string): Sealed {
 /**
  * Decrypts a payload.
  *
- * @throws Error when it is not for this key or was altered.
+ * @throws Error if the payload is not addressed to this key or was altered.
  */
 export function open(sealed: Sealed, own: KeyPair): Uint8Array {
   const payload = nacl.secretbox.open(fromBase64(sealed.cipherText), fromBase64(sealed.nonce), keyOf(sealed, own));

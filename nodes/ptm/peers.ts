@@ -15,7 +15,7 @@ const peersSchema = z.strictObject({
         ordinal: z.int().min(0),
         /** Base URL, e.g. `http://node-0.nodes:9000`. */
         url: z.url({ protocol: /^http$/ }),
-        /** X25519; in hex in the file, in base64 from there on. */
+        /** The X25519 public key. It is in hex in the file, and converted to base64 when parsed. */
         publicKey: z
           .string()
           .regex(/^[0-9a-f]{64}$/)
@@ -25,22 +25,24 @@ const peersSchema = z.strictObject({
     .min(1),
 });
 
-/** A member as this one knows it. */
+/** A member's entry in the peers file. */
 export type Peer = z.output<typeof peersSchema>["peers"][number];
 
 const storedSchema = z.strictObject({ stored: z.string(), nonce: z.string() });
 
 const firstPauseMs = 50;
 const longestPauseMs = 1_000;
-/** One attempt takes no more than this, so that a lost packet leaves time for another. */
+/** The timeout for one attempt. It is short enough to leave time for a retry after a lost packet. */
 const attemptLimitMs = 2_000;
 
-/** Reads who the members are. */
+/** Reads the list of members from the peers file. */
 export async function readPeers(file: string): Promise<readonly Peer[]> {
   return peersSchema.parse(JSON.parse(await readFile(file, "utf8"))).peers;
 }
 
-/** The other members, and how they are given payloads. The file is read again when an unknown key is asked for. */
+/**
+ * Tracks the other members and pushes payloads to them. The peers file is reloaded when an unknown key is looked up.
+ */
 export class Peers {
   readonly #file: string;
   readonly #own: KeyPair;
@@ -48,7 +50,7 @@ export class Peers {
   readonly #metrics: Metrics;
   #known: readonly Peer[];
 
-  /** @param limitMs Longest time for giving one payload to one member, all attempts together. */
+  /** @param limitMs The total time allowed for pushing one payload to one member, including retries. */
   constructor(file: string, known: readonly Peer[], own: KeyPair, limitMs: number, metrics: Metrics) {
     this.#file = file;
     this.#known = known;
@@ -57,19 +59,23 @@ export class Peers {
     this.#metrics = metrics;
   }
 
-  /** Public keys of all members, this one's included. */
+  /** The public keys of all members, including this one. */
   get keys(): string[] {
     return this.#known.map(({ publicKey }) => publicKey);
   }
 
-  /** @throws Problem `status` when no member has the key. */
+  /**
+   * Returns the member with the given public key.
+   *
+   * @throws HttpError with `status` if no member has the key.
+   */
   async find(publicKey: string, status: 400 | 401): Promise<Peer> {
     const find = () => this.#known.find((peer) => peer.publicKey === publicKey);
     const known = find();
     if (known !== undefined) {
       return known;
     }
-    this.#known = await readPeers(this.#file); // members may have joined
+    this.#known = await readPeers(this.#file); // New members may have joined.
     const joined = find();
     if (joined === undefined) {
       throw new Problem(status, `no member has the public key ${publicKey}; known keys: ${this.keys.join(", ")}`);
@@ -78,9 +84,9 @@ export class Peers {
   }
 
   /**
-   * Gives a member its copy of a payload, and returns when the member has it on disk.
+   * Sends a member its copy of a payload, and resolves once the member has stored it on disk.
    *
-   * @throws Problem 502 when it refuses, 503 when it cannot be reached within the limit.
+   * @throws HttpError 502 if the member rejects the payload, or 503 if it cannot be reached in time.
    */
   async push(sealed: Sealed, peer: Peer): Promise<void> {
     const copy = payloadFor(sealed, peer.publicKey);

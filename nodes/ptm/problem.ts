@@ -1,4 +1,4 @@
-/** A request that cannot be served, with the HTTP status it is answered with. */
+/** An error that is returned to the client with the given HTTP status. */
 export class Problem extends Error {
   readonly status: 400 | 401 | 404 | 409 | 413 | 500 | 502 | 503;
 

@@ -6,8 +6,9 @@ import { hashBytes, hashOf, type Sealed, sealedSchema } from "./payload.ts";
 import { Problem } from "./problem.ts";
 
 /**
- * Payloads on disk, a file each, named after their hash. A file begins with the SHA-256 of the rest, is written beside
- * its place, flushed, renamed, and its folder flushed: what was kept once survives a crash, and is whole.
+ * Stores payloads on disk, one file per payload, named after its hash. Each file starts with the SHA-256 of the
+ * remaining content. It is written to a temporary path, flushed and renamed, and then its folder is flushed, so stored
+ * payloads survive a crash intact.
  */
 export class PayloadStore {
   readonly #folder: string;
@@ -16,7 +17,7 @@ export class PayloadStore {
     this.#folder = folder;
   }
 
-  /** Opens the store in a folder, makes it if it is not there, and clears away what a crash left half written. */
+  /** Opens the store, creating its folder if needed, and removes partial files left by a crash. */
   static async open(dataDir: string): Promise<PayloadStore> {
     const folder = join(dataDir, "payloads");
     await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -26,12 +27,12 @@ export class PayloadStore {
     return new PayloadStore(folder);
   }
 
-  /** Counts the payloads that are kept. */
+  /** Returns the number of stored payloads. */
   async count(): Promise<number> {
     return (await readdir(this.#folder)).filter((name) => !name.endsWith(".part")).length;
   }
 
-  /** Keeps a payload under its hash, in place of what was there; done means that it is on disk. */
+  /** Stores a payload under its hash, replacing any existing one. Resolves once the payload is on disk. */
   async keep(sealed: Sealed): Promise<string> {
     const hash = hashOf(sealed);
     const place = this.#placeOf(hash);
@@ -49,9 +50,9 @@ export class PayloadStore {
   }
 
   /**
-   * The payload of a hash, undefined when there is none.
+   * Returns the payload for a hash, or undefined if there is none.
    *
-   * @throws Problem 500 when its file is damaged.
+   * @throws HttpError 500 if the payload's file is corrupted.
    */
   async find(hash: string): Promise<Sealed | undefined> {
     const place = this.#placeOf(hash);

@@ -1,18 +1,21 @@
 import { SigningKey, Wallet } from "ethers";
 import { deriveKey } from "../../schema/derived-keys.ts";
 
-/** The accounts this program signs with. Private keys never leave it. */
+/** The accounts that this program signs with. Their private keys never leave the process. */
 export interface Accounts {
-  /** Deploys the contract and does nothing else, so that the contract's address follows from the key. */
+  /**
+   * The account that deploys the contract. It sends no other transactions, so the contract's address is determined by
+   * its key.
+   */
   readonly deployer: Wallet;
   readonly players: readonly Wallet[];
 }
 
 /**
- * Derives the accounts from a key file's text, one label per account; number 0 deploys, the others play. Every replica that holds the same key has the
- * same accounts, and whoever makes the chain can give them a balance.
+ * Derives the accounts from the content of a key file. Account 0 is the deployer, and the others are players. All
+ * replicas with the same key have the same accounts, so the genesis block can fund them.
  *
- * @throws Error when the text is not 32 bytes in hex; the text is not repeated
+ * @throws Error if the text is not 32 bytes in hex. The message does not include the text.
  */
 export function accountsFrom(keyText: string, players: number): Accounts {
   const hex = keyText.trim();

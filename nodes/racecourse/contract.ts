@@ -19,17 +19,23 @@ const artifact = z
 
 export const horses = ["Perihelion", "Copper Comet", "Slow Syzygy", "Night Transit", "Wandering Star"] as const;
 
-/** Most a transaction may use: deploying, or running a race with as many players as there can be, needs less. */
+/**
+ * The gas limit of every transaction. It is enough to deploy the contract or to run a race with the maximum number of
+ * players.
+ */
 const gasLimit = 4_000_000;
-/** Contracts a deployer is searched for: it deploys one, and one more when the code of this program changes. */
+/**
+ * The maximum number of the deployer's contracts to search. The deployer creates one more contract each time the
+ * contract code changes.
+ */
 const mostContracts = 16;
 
 const overtaken = "Another transaction came first and changed the race. Look, and try again.";
 
-/** The chain says no: a rule of the race was broken. For the player's eyes. */
+/** The contract rejected a call that violates a rule of the race. The message is shown to the player. */
 export class Refused extends Error {}
 
-/** The contract that was there is there no more: the chain began anew, or the node is still far behind. */
+/** The contract no longer exists, because the chain was reset or the node is still far behind. */
 export class ContractGone extends Error {}
 
 export interface Bet {
@@ -39,14 +45,14 @@ export interface Bet {
   readonly ready: boolean;
 }
 
-/** The race that is open or was run last. */
+/** The state of the current race, or of the last race if none is open. */
 export interface Standing {
-  /** 0 before the first bet. */
+  /** The race number, which is 0 before the first bet. */
   readonly race: number;
   readonly finished: boolean;
-  /** Horse, from 0; of no meaning unless a race is finished. */
+  /** The zero-based index of the winning horse. It is only meaningful if the race is finished. */
   readonly winner: number;
-  /** Points to be won; after a race, what stays for the next one. */
+  /** The points to be won. After a race, this is the amount carried over to the next one. */
   readonly jackpot: number;
   readonly bets: readonly Bet[];
 }
@@ -60,16 +66,19 @@ export interface RaceEvent {
   readonly amount?: number | undefined;
 }
 
-/** Calls of the contract that players make. */
+/** The contract methods that players call. */
 export type Method = "placeBet" | "setReady";
 
-/** A transaction that is in a block. */
+/** A transaction that has been included in a block. */
 export interface Mined {
   readonly transaction: string;
   readonly block: number;
 }
 
-/** JSON-RPC of one node. ethers would not ask one that is away before it knows the chain's id, so it is given one. */
+/**
+ * Creates a JSON-RPC provider for one node. It gets a placeholder chain ID, because ethers would otherwise block all
+ * requests until the node reports its ID.
+ */
 export function nodeAt(url: string, timeoutMs = 3_000): JsonRpcProvider {
   const request = new FetchRequest(url);
   request.timeout = timeoutMs;
@@ -77,8 +86,8 @@ export function nodeAt(url: string, timeoutMs = 3_000): JsonRpcProvider {
 }
 
 /**
- * The contract of a deployer, if it is on the chain: the first of the deployer's contracts with the code of this
- * program. Its address follows from the deployer alone, so every replica and every restart finds the same one.
+ * Returns the address of the deployer's first contract whose code matches this program's, if any. The address depends
+ * only on the deployer, so every replica finds the same contract, even after a restart.
  */
 export async function findContract(node: JsonRpcProvider, deployer: string): Promise<string | undefined> {
   const deployed = await node.getTransactionCount(deployer);
@@ -90,8 +99,8 @@ export async function findContract(node: JsonRpcProvider, deployer: string): Pro
 }
 
 /**
- * Sends the contract's creation. Replicas that do it at the same time sign the very same transaction, which the chain
- * takes once.
+ * Sends the transaction that deploys the contract. Replicas that do so concurrently sign an identical transaction,
+ * which the chain includes only once.
  */
 export async function sendContract(node: JsonRpcProvider, deployer: Wallet): Promise<void> {
   const nonce = await node.getTransactionCount(deployer.address);
@@ -102,7 +111,7 @@ export async function sendContract(node: JsonRpcProvider, deployer: Wallet): Pro
   }
 }
 
-/** Reads the standing as of the newest block of a node. */
+/** Reads the state of the race at the node's latest block. */
 export async function readStanding(node: JsonRpcProvider, address: string): Promise<Standing> {
   const { race, finished, winner, jackpot, bets } = (await read(node, address, "standing")).toObject();
   return {
@@ -131,7 +140,7 @@ async function read(node: JsonRpcProvider, address: string, method: string, ...a
   }
 }
 
-/** Reads the events of the newest races, oldest first, from some thousand blocks. */
+/** Reads the race events of the last 5,000 blocks, oldest first. */
 export async function readEvents(node: JsonRpcProvider, address: string, height: number): Promise<RaceEvent[]> {
   const logs = await new Contract(address, artifact.abi, node).queryFilter("*", Math.max(0, height - 5_000));
   const number = (value: bigint | undefined) => (value === undefined ? undefined : Number(value));
@@ -145,10 +154,10 @@ export async function readEvents(node: JsonRpcProvider, address: string, height:
 }
 
 /**
- * Signs and sends a call of the contract, after asking whether it would be taken.
+ * Simulates a contract call and, if the simulation succeeds, signs and sends it.
  *
- * @returns The transaction's hash
- * @throws Refused with the rule that is broken
+ * @returns The transaction hash
+ * @throws CallRejectedError with the violated rule
  */
 export async function sendCall(
   node: JsonRpcProvider,
@@ -174,9 +183,9 @@ export async function sendCall(
 }
 
 /**
- * A transaction's block, or undefined while it is in none.
+ * Returns the block of a transaction, or undefined if the transaction is not mined yet.
  *
- * @throws Refused when it is in one but was not carried out: another transaction came first
+ * @throws CallRejectedError if the transaction was reverted because another one changed the race first
  */
 export async function minedIn(node: JsonRpcProvider, transaction: string): Promise<Mined | undefined> {
   const receipt = await node.send("eth_getTransactionReceipt", [transaction]);
@@ -198,17 +207,17 @@ async function send(node: JsonRpcProvider, wallet: Wallet, unsigned: Unsigned): 
   try {
     return await node.send("eth_sendRawTransaction", [raw]);
   } catch (error) {
-    // A node that has the transaction already has no objection either.
+    // It is not an error if the node already has the transaction.
     if (/already known|known transaction|already imported/i.test(messageOf(error))) return keccak256(raw);
     throw error;
   }
 }
 
-/** Another transaction of the same account was faster. */
+/** Returns true if another transaction from the same account has already used the nonce. */
 const tookNonce = (error: unknown): boolean =>
   isError(error, "NONCE_EXPIRED") || isError(error, "REPLACEMENT_UNDERPRICED");
 
-/** Rules of the contract in words, by the errors that name them. */
+/** The user-facing message for each of the contract's errors. */
 const rules: Readonly<Record<string, (args: readonly bigint[]) => string>> = {
   NoSuchHorse: ([horse]) => `There is no horse ${Number(horse) + 1}.`,
   NothingStaked: () => "A bet needs at least one point.",

@@ -21,23 +21,23 @@ import {
 } from "./contract.ts";
 import { highest, type NodeStatus, WatchedNode } from "./nodes.ts";
 
-/** Nothing can be done now; it may be possible later. For the player's eyes. */
+/** A temporary failure. The request may succeed later, and the message is shown to the player. */
 export class Unavailable extends Error {}
 
 export interface Player {
-  /** From 0. */
+  /** The zero-based index of the player. */
   readonly index: number;
   readonly address: string;
   readonly points: number;
-  /** The chain's own currency, whole units. */
+  /** The balance in the chain's native currency, in ether rather than wei. */
   readonly balance: number;
 }
 
-/** All that a page shows, as of one look at the chain. */
+/** The state that the page displays, as of one poll of the chain. */
 export interface Snapshot {
   readonly chain?: { readonly id: number; readonly height: number };
   readonly contract?: string;
-  /** The reason why the race cannot go on now. */
+  /** The reason why the race cannot continue at the moment. */
   readonly problem?: string;
   readonly horses: readonly string[];
   readonly race?: Standing;
@@ -52,27 +52,30 @@ export interface CourseOptions {
   readonly pollMs: number;
 }
 
-/** Factor by which the chain is asked less often while nobody watches: the network is there to be measured, too. */
+/** The factor by which polling slows down while no page is connected, to limit the load on the network under test. */
 const idleFactor = 10;
-/** Time a transaction has to get into a block. */
+/** The timeout for a transaction to be mined. */
 const transactionMs = 60_000;
-/** Events kept for the page. */
+/** The maximum number of events shown on the page. */
 const mostEvents = 30;
 
-/** The race as it is on the chain: looked at again and again, and acted on for the players. */
+/** Polls the chain for the state of the race, and sends transactions on behalf of the players. */
 export class Course {
   readonly #nodes: readonly WatchedNode[];
   readonly #options: CourseOptions;
   readonly #listeners = new Set<(snapshot: string) => void>();
   readonly #stop = new AbortController();
   #pause = new AbortController();
-  /** One transaction at a time for each player, so that nonces follow each other. */
+  /**
+   * The last queued transaction of each player. A player's transactions are sent one at a time to keep nonces
+   * sequential.
+   */
   readonly #turns = new Map<number, Promise<unknown>>();
   #loop: Promise<void> | undefined;
   #contract: string | undefined;
   #chainId: number | undefined;
   #snapshot: Snapshot;
-  /** The present state as JSON text. */
+  /** The latest snapshot, serialized as JSON. */
   text = "";
   /** True once the contract was found or deployed. */
   ready = false;
@@ -85,7 +88,7 @@ export class Course {
     this.text = JSON.stringify(this.#snapshot);
   }
 
-  /** Calls back with every new snapshot until the returned function is called. */
+  /** Calls the listener with every new snapshot, and returns a function that unsubscribes it. */
   listen(listener: (snapshot: string) => void): () => void {
     this.#listeners.add(listener);
     this.#pause.abort();
@@ -102,9 +105,9 @@ export class Course {
   }
 
   /**
-   * Calls the contract for a player, after all that this player did before.
+   * Calls the contract for a player, after the player's earlier calls have finished.
    *
-   * @throws Refused or Unavailable, both with what to tell the player
+   * @throws CallRejectedError or UnavailableError, each with a message for the player
    */
   async act(player: number, method: Method, args: readonly number[] = []): Promise<Mined> {
     const before = this.#turns.get(player) ?? Promise.resolve();
@@ -131,7 +134,10 @@ export class Course {
     }
   }
 
-  /** Waits on whichever node is highest: the one it was sent to may go away meanwhile. */
+  /**
+   * Waits until a transaction is mined. Polls the node with the highest block, because the node that received the
+   * transaction may go down.
+   */
   async #mined(transaction: string): Promise<Mined> {
     const until = Date.now() + transactionMs;
     while (Date.now() < until && !this.#stop.signal.aborted) {
@@ -146,13 +152,13 @@ export class Course {
   async #watch(): Promise<void> {
     while (!this.#stop.signal.aborted) {
       const looks = Promise.all(this.#nodes.map((node) => node.look()));
-      await Promise.race([looks, sleep(this.#options.pollMs)]); // a node that hangs delays nobody
+      await Promise.race([looks, sleep(this.#options.pollMs)]); // An unresponsive node must not delay the update.
       this.#publish(await this.#look());
       await this.#rest();
     }
   }
 
-  /** Ends early when somebody begins to watch. */
+  /** Sleeps until the next poll. Wakes early if a listener subscribes. */
   async #rest(): Promise<void> {
     const idle = this.ready && this.#listeners.size === 0;
     this.#pause = new AbortController();
@@ -160,7 +166,7 @@ export class Course {
     await sleep(this.#options.pollMs * (idle ? idleFactor : 1), undefined, { signal }).catch(() => undefined);
   }
 
-  /** One look at the chain. What is not known any more stays as it was, beside the problem. */
+  /** Polls the chain once. On failure, the snapshot keeps its previous values and reports the problem. */
   async #look(): Promise<Snapshot> {
     const { problem: _, ...last } = { ...this.#snapshot, nodes: this.#statuses() };
     const node = highest(this.#nodes);
@@ -194,7 +200,10 @@ export class Course {
     return { chain, contract, race, players, happenings };
   }
 
-  /** The contract's address once it is on the chain; sends its creation when it is not. */
+  /**
+   * Returns the contract's address if it is deployed. Otherwise, sends the deployment transaction and returns
+   * undefined.
+   */
   async #attach(rpc: JsonRpcProvider): Promise<string | undefined> {
     if (this.#contract !== undefined) return this.#contract;
     const { deployer } = this.#options.accounts;
@@ -224,11 +233,11 @@ async function read(rpc: JsonRpcProvider, contract: string, { address }: Wallet,
   return { index, address, points, balance: Number(wei / 10n ** 12n) / 1e6 };
 }
 
-/** True when the node has answered, and said no. */
+/** Returns true if the node responded with an error, as opposed to being unreachable. */
 const isAnswer = (error: unknown): boolean =>
   isError(error, "INSUFFICIENT_FUNDS") || isError(error, "CALL_EXCEPTION") || isError(error, "UNKNOWN_ERROR");
 
-/** Another node, or a later time, will tell. */
+/** Rethrows rejections by the contract. Other errors are ignored, because a later poll or another node may succeed. */
 function unlessAway(error: unknown): undefined {
   if (error instanceof Refused) throw error;
 }

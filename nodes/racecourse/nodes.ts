@@ -2,24 +2,24 @@ import type { JsonRpcProvider } from "ethers";
 import { messageOf } from "../../schema/errors.ts";
 import { nodeAt } from "./contract.ts";
 
-/** A node's own account of its state. */
+/** The status of a node, as reported by the node itself. */
 export interface NodeStatus {
   readonly name: string;
   readonly up: boolean;
-  /** The reason why it is not up. */
+  /** The reason why the node is down. */
   readonly problem?: string;
   readonly client?: string | undefined;
   readonly height?: number;
   readonly peers?: number | undefined;
-  /** `validator`, `observer`, or what the consensus calls it; absent where the node does not tell. */
+  /** `validator`, `observer`, or a role specific to the consensus algorithm. Omitted if the node does not report it. */
   readonly role?: string | undefined;
   readonly consensus?: string | undefined;
 }
 
-/** Blocks between two questions for what rarely changes. */
+/** The number of polls between refreshes of a node's client, role and consensus, which rarely change. */
 const rarely = 10;
 
-/** One node and the last that was heard of it. */
+/** A node of the network and its last known status. */
 export class WatchedNode {
   readonly rpc: JsonRpcProvider;
   status: NodeStatus;
@@ -31,7 +31,10 @@ export class WatchedNode {
     this.status = { name: nameOf(url), up: false, problem: "not asked yet" };
   }
 
-  /** Asks the node, unless an answer is awaited already; never throws, a node that is away is a status. */
+  /**
+   * Refreshes the node's status, or waits for a refresh that is in progress. Never throws: an unreachable node is
+   * reported as down.
+   */
   async look(): Promise<void> {
     this.#asking ??= this.#ask().finally(() => {
       this.#asking = undefined;
@@ -53,7 +56,7 @@ export class WatchedNode {
     }
   }
 
-  /** Role of the node and its consensus, by the API that its consensus engine offers. */
+  /** Detects the node's client, role and consensus algorithm from the RPC methods that it supports. */
   async #identity(): Promise<Pick<NodeStatus, "client" | "role" | "consensus">> {
     const client = await this.#optional("web3_clientVersion");
     const raft = await this.#optional("raft_role");
@@ -67,19 +70,21 @@ export class WatchedNode {
     return { client, consensus, role: isMember ? "validator" : "observer" };
   }
 
-  /** Undefined where the node has no such method, or tells it to nobody. */
+  /** Calls an RPC method, and returns undefined if the method is unsupported or fails. */
   #optional(method: string, ...params: string[]) {
     return this.rpc.send(method, params).catch(() => undefined);
   }
 }
 
-/** The node that knows most, among those that are up. */
+/** Returns the node with the highest block among the nodes that are up. */
 export function highest(nodes: readonly WatchedNode[]): WatchedNode | undefined {
   const up = nodes.filter(({ status }) => status.up);
   return up.toSorted((a, b) => (b.status.height ?? 0) - (a.status.height ?? 0))[0];
 }
 
-/** First label of the host and, outside a cluster, where all have the same host, the port. */
+/**
+ * Returns a display name for a node: the first label of its host name, or `host:port` for localhost and IP addresses.
+ */
 function nameOf(url: string): string {
   const { hostname, port } = new URL(url);
   return /^[\d.]+$/.test(hostname) || hostname === "localhost"

@@ -28,22 +28,25 @@ const playerSchema = z.int().min(0).max(31);
 const betSchema = z.strictObject({ player: playerSchema, horse: z.int().min(0), amount: z.int().min(1).max(1e9) });
 const readySchema = z.strictObject({ player: playerSchema });
 
-/** Bytes a reader may be behind before it is let go; it connects again and is told the newest state. */
+/**
+ * The maximum send buffer of a WebSocket client. A slower client is disconnected, and gets the latest state when it
+ * reconnects.
+ */
 const mostBehind = 1_000_000;
 
 /** A server that is listening. */
 export interface RunningServer {
   readonly port: number;
-  /** Ends open pages' connections and waits for requests that are under way. */
+  /** Closes the WebSocket connections and waits for in-flight requests. */
   close(): Promise<void>;
 }
 
-/** Serves the page, what it asks for, and the live state on `/live`. */
+/** Serves the page, its API, and the live state on the WebSocket `/live`. */
 export async function startServer(course: Course, port: number): Promise<RunningServer> {
   const readers = new WebSocketServer({ noServer: true, maxPayload: 1_024 });
   const app = await application(course);
   const heartbeat = setInterval(() => {
-    for (const reader of readers.clients) reader.ping(); // or proxies take a quiet connection for a dead one
+    for (const reader of readers.clients) reader.ping(); // Without pings, proxies close idle connections.
   }, 20_000);
   const server = await new Promise<ServerType>((resolve, reject) => {
     const started = serve({ fetch: app.fetch, port, websocket: { server: readers as WebSocketServerLike } }, () =>
@@ -79,7 +82,7 @@ async function application(course: Course): Promise<Hono> {
         formAction: ["'none'"],
         frameAncestors: ["'none'"],
       },
-      // Only the ingress knows of TLS, and without it browsers complain of these.
+      // TLS terminates at the ingress, and browsers warn about these headers over plain HTTP.
       strictTransportSecurity: false,
       crossOriginOpenerPolicy: false,
       originAgentCluster: false,
@@ -108,12 +111,12 @@ async function application(course: Course): Promise<Hono> {
   return app;
 }
 
-/** Sends every state there is, from the newest on, for as long as the connection is open. */
+/** Returns WebSocket handlers that send the current state and then every update until the connection closes. */
 function live(course: Course): WSEvents<WebSocketLike> {
   let stop = () => {};
   return {
     onOpen(_event, { raw }) {
-      const reader = raw as WebSocket; // of the server that was given
+      const reader = raw as WebSocket; // The server was created with the `ws` library.
       reader.send(course.text);
       stop = course.listen((text) => {
         if (reader.bufferedAmount > mostBehind) reader.terminate();
@@ -126,7 +129,10 @@ function live(course: Course): WSEvents<WebSocketLike> {
 
 class BadRequest extends Error {}
 
-/** A body that is not declared as JSON is refused: a page from elsewhere can send such a one without being asked. */
+/**
+ * Parses a same-origin JSON request body. Other content types are rejected, because cross-origin pages can send them
+ * without a CORS preflight.
+ */
 async function bodyOf<T>(c: Context, schema: z.ZodType<T>): Promise<T> {
   if (fromElsewhere(c) || c.req.header("content-type")?.startsWith("application/json") !== true) {
     throw new BadRequest("The body must be application/json and come from this page.");
@@ -137,7 +143,7 @@ async function bodyOf<T>(c: Context, schema: z.ZodType<T>): Promise<T> {
   return parsed.data;
 }
 
-/** True when the browser reports that a page of another host is asking. */
+/** Returns true if the `Origin` header names a different host. */
 function fromElsewhere(c: Context): boolean {
   const origin = c.req.header("origin");
   return origin !== undefined && (!URL.canParse(origin) || new URL(origin).host !== c.req.header("host"));

@@ -2,13 +2,13 @@ import * as dagCbor from "@ipld/dag-cbor";
 import { varint } from "multiformats";
 import type { CID } from "multiformats/cid";
 
-/** A block of IPLD data and its name. */
+/** An IPLD block and its CID. */
 export interface Block {
   readonly cid: CID;
   readonly bytes: Uint8Array;
 }
 
-/** Blocks as a CAR file, version 1 (ipld.io/specs/transport/car/carv1), with the first as its root. */
+/** Encodes blocks as a CARv1 file (ipld.io/specs/transport/car/carv1), with the first block as the root. */
 export function carOf(blocks: readonly Block[]): Uint8Array {
   const header = dagCbor.encode({ roots: blocks.slice(0, 1).map(({ cid }) => cid), version: 1 });
   return Buffer.concat([section(header), ...blocks.map(({ cid, bytes }) => section(cid.bytes, bytes))]);

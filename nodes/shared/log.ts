@@ -1,4 +1,7 @@
-/** One line of JSON on standard error, as every program in the cluster writes it. Keys and payloads never go in. */
+/**
+ * Writes one JSON log line to standard error, in the format that all in-cluster programs use. Never log keys or
+ * payloads.
+ */
 export function log(
   level: "info" | "warn" | "error",
   message: string,
