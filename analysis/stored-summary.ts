@@ -3,33 +3,35 @@ import { join } from "node:path";
 import { strictViolationOf } from "../checkers/index.ts";
 import { type Summary, summarySchema } from "../schema/results/summary.ts";
 
-/** The summary of a run folder, or undefined where there is none that can be read. */
+/** Reads the summary of a run folder. Returns undefined if it is missing or unreadable. */
 export async function readSummary(runFolder: string): Promise<Summary | undefined> {
   try {
     return summarySchema.parse(JSON.parse(await readFile(join(runFolder, "summary.json"), "utf8")));
   } catch {
-    return undefined; // missing, damaged or of another version: the raw results are what counts
+    // The summary is missing, damaged or from another version. It can be recomputed from the raw results.
+    return undefined;
   }
 }
 
 const isDamaged = ({ reasons }: Summary): boolean => reasons.some(({ check }) => check.startsWith("results-"));
 
-/** The objectives that the experiment has, without what became of them. */
+/** Returns a key for the user-defined objectives of a summary, without their results. */
 const objectivesOf = ({ objectives }: Summary): string =>
   JSON.stringify(
     objectives
-      .filter(({ implied, metric }) => implied === undefined && strictViolationOf(metric) === undefined) // a strict violation replaces the written objective
+      // Strict metrics are excluded, because a strict violation replaces the user-defined objective.
+      .filter(({ implied, metric }) => implied === undefined && strictViolationOf(metric) === undefined)
       .map(({ metric, min, max }) => [metric, min, max]),
   );
 
 /**
- * Tells if the verdict that a run got stands, whatever the analysis of a later version makes of it. It does not where the
- * results were damaged then and have been collected again since, or where somebody has changed the objectives.
+ * Returns true if the stored verdict of a run remains authoritative, even if a later version would analyze the run
+ * differently. It does not if the results were damaged at the time, or if the user has changed the objectives since.
  */
 export const stands = (earlier: Summary, anew: Summary): boolean =>
   !isDamaged(earlier) && (isDamaged(anew) || objectivesOf(earlier) === objectivesOf(anew));
 
-/** True for summaries that say the same of a run: verdict, reasons against it, objectives missed. */
+/** Returns true if two summaries have the same verdict, the same failed checks and the same missed objectives. */
 export function agree(one: Summary, other: Summary): boolean {
   const [first, second] = [one, other].map(({ verdict, reasons, objectives }) =>
     JSON.stringify([

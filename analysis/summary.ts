@@ -36,24 +36,27 @@ import { type RunData, readRun, type WorkerData } from "./results/read.ts";
 import { agree, readSummary, stands } from "./stored-summary.ts";
 import { writeAtomically } from "./write-atomically.ts";
 
-/** A run folder as read, and the numbers made of it. */
+/** The contents of a run folder, and the results computed from them. */
 export interface Analysis {
   readonly data: RunData;
-  /** Null when results are damaged: then there are reasons, and no numbers. */
+  /** The measured run. Null if the results are damaged, in which case the summary has reasons but no metrics. */
   readonly whole: WholeRun | null;
-  /** The verdict that the run has, and figures. */
+  /** The authoritative verdict and metrics of the run. */
   readonly summary: Summary;
-  /** The same, unless an earlier verdict stands that today's analysis would not give. */
+  /**
+   * The freshly computed summary. It differs from `summary` only if a stored verdict takes precedence over a different
+   * new one.
+   */
   readonly anew: Summary;
-  /** The run had no verdict yet that stands. */
+  /** True if the run has no stored verdict that is still valid. */
   readonly isFirst: boolean;
 }
 
 /**
- * Reads a run folder and judges it. `summary.json` is written where the run has no verdict yet that stands: reading a run
- * changes nothing.
+ * Reads and analyzes a run folder. `summary.json` is written only if the run has no stored verdict that is still valid,
+ * so reading a run again changes nothing.
  *
- * @throws InputError when there is no such folder. Damaged results are no error: they make the run invalid.
+ * @throws InputError if the folder does not exist. Damaged results do not throw, but make the run invalid.
  */
 export async function analyse(runFolder: string): Promise<Analysis> {
   const analysis = await analyseRun(runFolder);
@@ -63,7 +66,7 @@ export async function analyse(runFolder: string): Promise<Analysis> {
   return analysis;
 }
 
-/** Reads and judges a run folder without writing anything. */
+/** Reads and analyzes a run folder without writing anything. */
 export async function analyseRun(runFolder: string): Promise<Analysis> {
   const data = await readRun(runFolder);
   const whole = await wholeRun(data);
@@ -110,7 +113,7 @@ async function wholeRun(data: RunData): Promise<WholeRun | null> {
   return { ...measured, checked, ...boundedMetrics(metricsOf(measured, checked)), noise: noiseFloors(measured) };
 }
 
-/** All that is told from writes in the order of their time. */
+/** Computes the failovers, fault effects and halt, which all need the writes in chronological order. */
 function disturbances(
   run: Pick<WholeRun, "spec" | "conductor" | "workers" | "measureFromMs">,
   writes: readonly string[],
@@ -176,7 +179,7 @@ function summaryOf(data: RunData, whole: WholeRun | null): z.input<typeof summar
   };
 }
 
-/** A fault's effect on operations. */
+/** Returns the summary fields that describe a fault's effect on operations. */
 function disturbanceOf(whole: WholeRun | null, position: number) {
   const { failoverMs, thresholdMs, clients, ...counts } = whole?.failovers[position] ?? unknownFailover;
   return {
@@ -190,8 +193,8 @@ function disturbanceOf(whole: WholeRun | null, position: number) {
 }
 
 /**
- * Judges the written objectives and the implied ones: no checker finds a violation,
- * no member crashes, and, if all others are met, most requests of each operation succeed.
+ * Evaluates the user-defined objectives and the implied ones: no checker finds a violation, no member crashes, and, if
+ * all others are met, most requests of each operation succeed.
  */
 function judged(objectives: readonly Objective[], whole: WholeRun | null): ObjectiveResult[] {
   const metrics = whole?.metrics ?? {};
@@ -214,7 +217,7 @@ function clockOf({ index, result }: WorkerData): NonNullable<Summary["clocks"]>[
   };
 }
 
-/** Notes for readers of a run whose numbers can be believed. */
+/** Returns warnings that help to interpret a run, but do not affect its validity. */
 function remarksOn({ experiment, spec, environment }: RunData, whole: WholeRun | null): Reason[] {
   const remarks: Reason[] = [];
   const add = (check: string, text: string, fix: string): void => void remarks.push({ check, text, fix });
@@ -269,7 +272,10 @@ function operationsOf({ spec, totals, metrics }: WholeRun): Summary["operations"
   );
 }
 
-/** A run passes only if it is valid, meets every objective, and has no violated or unknown property. */
+/**
+ * Returns the verdict. A run passes only if it is valid, meets every objective, and has no violated or unknown
+ * property.
+ */
 export function verdictOf(
   reasons: readonly Reason[],
   objectives: readonly ObjectiveResult[],

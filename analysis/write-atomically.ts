@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 
-/** Writes a file so that a reader sees the old content or the new, never a part. */
+/** Writes a file atomically, so that readers see either the old or the new content, never a partial file. */
 export async function writeAtomically(file: string, content: string | Buffer): Promise<void> {
   const temporary = join(dirname(file), `.${basename(file)}.${randomUUID()}`);
   try {
@@ -10,6 +10,7 @@ export async function writeAtomically(file: string, content: string | Buffer): P
     await rename(temporary, file);
   } catch (error) {
     await rm(temporary, { force: true });
-    throw Object.assign(error as Error, { path: file }); // a full disk is told without the path
+    // Add the path, because the error for a full disk does not include it.
+    throw Object.assign(error as Error, { path: file });
   }
 }

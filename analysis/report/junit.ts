@@ -5,7 +5,7 @@ import { type Html, html, nothing } from "./html/markup.ts";
 import { distinctObjectives, isBroken, measuredValue } from "./requirements.ts";
 import { table } from "./terminal.ts";
 
-/** A test case; `message` is its head where it did not pass. */
+/** A JUnit test case. `message` is the one-line summary of a failure. */
 interface Case {
   readonly name: string;
   readonly outcome: "passed" | "failed" | "skipped";
@@ -22,9 +22,9 @@ export interface JunitSuite {
 }
 
 /**
- * A summary as JUnit XML, as GitLab, Jenkins and GitHub actions read it: validity checks, objectives and properties are
- * suites of test cases. In an invalid run, the objectives and the properties that held are skipped, since they decide nothing.
- * A reason that belongs to no listed check is a case of its own.
+ * Renders a summary as JUnit XML for GitLab, Jenkins and GitHub Actions. Validity checks, objectives and properties are
+ * separate suites. In an invalid run, the objectives and the properties that held are skipped, because they do not
+ * count. A reason that belongs to no listed check gets a separate test case.
  */
 export const renderJunit = (summary: Summary): string =>
   renderSuites(`orrery ${summary.experiment} ${summary.run}`, junitSuites(summary), loadSeconds(summary));
@@ -110,7 +110,7 @@ const objectiveCases = (summary: Summary): Case[] =>
       : { name, outcome: "failed", message: measured, text: reason };
   });
 
-/** A violation that an objective allows passes, as the run does. */
+/** Converts a property into a test case. A violation that an objective allows passes, like the run. */
 function propertyCase(property: PropertyResult, summary: Summary): Case {
   const { state, text } = property;
   const name = `${property.name}: ${property.title}`;

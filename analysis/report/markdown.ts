@@ -17,8 +17,9 @@ import {
 const signs: Readonly<Record<Summary["verdict"], string>> = { pass: "✅", fail: "❌", invalid: "⚠️" };
 
 /**
- * A summary as GitHub-flavoured Markdown for a pull request: the conclusion, the requirements, the first evidence, then the details.
- * Nothing that comes from outside can open a tag, a link, a mention or a table cell.
+ * Renders a summary as GitHub-flavored Markdown for a pull request: the conclusion, the requirements, the first
+ * evidence, then the details. External text is escaped, so that it cannot inject a tag, a link, a mention or a table
+ * cell.
  */
 export function renderMarkdown(summary: Summary): string {
   const sections = [
@@ -47,7 +48,7 @@ export function renderMarkdown(summary: Summary): string {
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
 }
 
-/** Text without power over the page: control characters gone, everything with a meaning in Markdown escaped. */
+/** Escapes Markdown and HTML syntax in a text, and replaces control characters. */
 export function inline(text: string): string {
   return (
     text
@@ -55,7 +56,7 @@ export function inline(text: string): string {
       .replace(/[\u0000-\u001f\u007f-\u009f]+/g, " ")
       .replace(/[&<>]/g, (character) => ({ "&": "&amp;", "<": "&lt;", ">": "&gt;" })[character] ?? "")
       .replace(/[\\`*_~[\]|!#]/g, "\\$&")
-      // An empty comment keeps names, numbers and addresses from becoming mentions and links.
+      // An empty HTML comment prevents names and addresses from becoming mentions and links.
       .replace(/@(?=\w)|:(?=\/\/)|\bwww(?=\.)/g, "$&<!-- -->")
   );
 }
@@ -65,7 +66,7 @@ export function code(text: string): string {
   return `\`${text.replace(/[\u0000-\u001f\u007f-\u009f`|]+/g, " ")}\``;
 }
 
-/** Escapes a text, and keeps the commands that it has in backticks as code. */
+/** Escapes a text, and keeps the parts in backticks as code. */
 const withCode = (text: string): string =>
   text
     .split("`")
@@ -75,7 +76,7 @@ const withCode = (text: string): string =>
 const list = (reasons: Summary["reasons"]): string =>
   reasons.map(({ check, text, fix }) => `- ${code(check)} ${inline(text)} *${inline(fix)}*`).join("\n");
 
-/** A table; columns whose head ends with `:` hold figures. Cells are Markdown already. */
+/** Renders a Markdown table. A header that ends with `:` marks a numeric column. Cells must already be escaped. */
 export function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
   return [

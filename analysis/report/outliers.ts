@@ -4,7 +4,7 @@ import { formatCount, formatMs, plural } from "./format.ts";
 import { type Html, html, nothing } from "./html/markup.ts";
 
 const mostNamed = 5;
-/** A member is slow if its median latency is this many times that of the typical member. */
+/** A member counts as slow if its median latency exceeds this multiple of the typical member's. */
 const slowFactor = 3;
 
 /** Summarizes the members of a network that is too large to list, and names those that differ from the rest. */

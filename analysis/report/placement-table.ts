@@ -3,7 +3,10 @@ import { firstPods, type PlacedRecord } from "../metrics/placement.ts";
 import { formatCount } from "./format.ts";
 import { type Html, nothing, table } from "./html/markup.ts";
 
-/** The members of each node and zone when the run began; nothing if all were in the same place. */
+/**
+ * Renders a table of the members on each node and in each zone at the start of the run. Empty if all were on the same
+ * node.
+ */
 export function placementTable(placed: readonly PlacedRecord[]): Html {
   const places = [...Map.groupBy(firstPods(placed), ({ node, zone }) => `${zone} ${node}`)];
   if (places.length < 2) return nothing;

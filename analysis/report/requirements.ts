@@ -23,11 +23,11 @@ export function requirementsOf(summary: Summary): Requirement[] {
 export const distinctObjectives = ({ properties = [], objectives }: Summary): ObjectiveResult[] =>
   objectives.filter((objective) => !properties.some((property) => repeats(objective, property)));
 
-/** True if the objective is implied by the violation that the property already reports. */
+/** Returns true if an implied objective duplicates the violation that a property already reports. */
 export const repeats = ({ implied, reason }: ObjectiveResult, property: PropertyResult): boolean =>
   implied === true && isBroken(property) && reason?.startsWith(property.text) === true;
 
-/** True if the property was violated and no objective allows that. */
+/** Returns true if the property was violated and no objective allows the violation. */
 export const isBroken = ({ state, allowed }: PropertyResult): boolean => state === "violated" && !allowed;
 
 function propertyRow({ title, state, text, allowed }: PropertyResult, isValid: boolean): Requirement {
@@ -52,8 +52,9 @@ function objectiveRow(objective: ObjectiveResult, isValid: boolean): Requirement
 }
 
 /**
- * Returns the formatted value of an objective, or undefined if it was not measured. A value within the bounds of an objective
- * that is not met has no observations behind it, such as 0 lost writes when no write was acknowledged.
+ * Returns the formatted value of an objective, or undefined if it was not measured. If an objective is not met although
+ * its value is within the bounds, the value is not based on observations, such as 0 lost writes when no write was
+ * acknowledged.
  */
 export function measuredValue({
   kind,
@@ -68,7 +69,10 @@ export function measuredValue({
 
 type Violation = CheckerResult["violations"][number];
 
-/** Returns the first violation that fails the run, and its checker. A stored verdict other than fail has none. */
+/**
+ * Returns the first violation that fails the run, and its checker. Returns undefined unless the stored verdict is
+ * `fail`.
+ */
 export function firstViolation({
   verdict,
   checkers = [],
@@ -79,7 +83,10 @@ export function firstViolation({
     .find(({ violation }) => !violation.allowed);
 }
 
-/** Names what kept a run from passing, for lists of runs: failed validity checks, or unmet objectives and violated properties. */
+/**
+ * Returns the names of the failed validity checks, or of the unmet objectives and violated properties. They are shown
+ * in run lists.
+ */
 export function namesAgainst(summary: Pick<Summary, "valid" | "reasons" | "objectives" | "properties">): string[] {
   const { valid, reasons, objectives, properties = [] } = summary;
   if (!valid) return [...new Set(reasons.map(({ check }) => check))];

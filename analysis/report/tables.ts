@@ -18,10 +18,10 @@ import {
 import type { Result } from "./html/markup.ts";
 import { firstViolation, requirementsOf } from "./requirements.ts";
 
-/** A table that the report, the terminal and Markdown have in common. */
+/** A table that is shared by the HTML, terminal and Markdown reports. */
 export interface SummaryTable {
   readonly caption: string;
-  /** Those that end with a colon are of figures; it is not shown. */
+  /** The column headers. A trailing colon marks a numeric column and is not displayed. */
   readonly heads: readonly string[];
   readonly rows: readonly (readonly (string | Result)[])[];
 }
@@ -48,7 +48,7 @@ export const operationsTable = (summary: Summary): SummaryTable => ({
   ]),
 });
 
-/** The column for the new leader is present only if some fault changed the leader. */
+/** Returns the table of faults. It has a column for the new leader only if a fault changed the leader. */
 export function faultsTable({ faults }: Summary): SummaryTable {
   const ifLeaderChanged = (cell: string): string[] => (faults.some(hasNewLeader) ? [cell] : []);
   return {
@@ -88,6 +88,6 @@ export function otherProofs({ violations }: CheckerResult, summary: Summary): Te
   return violations.flatMap((violation) => (violation === shown ? [] : (violation.proof ?? [])));
 }
 
-/** Returns the text of a checker as a sentence, or nothing if the row of a property has the same text. */
+/** Returns the text of a checker as a sentence, or an empty string if the row of a property has the same text. */
 export const checkerText = ({ text }: CheckerResult, { properties = [] }: Summary): string =>
   text === undefined || properties.some((property) => property.text === text) ? "" : `${sentence(text)}.`;

@@ -9,13 +9,13 @@ import { signs } from "./html/markup.ts";
 import { firstViolation, type Requirement, requirementsOf } from "./requirements.ts";
 import { checkerText, faultsTable, operationsTable, otherProofs, type SummaryTable } from "./tables.ts";
 
-/** Size and colour of the text. */
+/** The options for terminal output. */
 export interface RenderOptions {
-  /** ANSI colours; off for CI and files. */
+  /** Enables ANSI colors. Disable it for CI logs and files. */
   readonly color: boolean;
-  /** Columns to wrap sentences at; tables keep their natural width. */
+  /** The column at which sentences wrap. Tables keep their natural width. */
   readonly width: number;
-  /** Path of the page with the whole report, named at the end. */
+  /** The path of the full report, which is printed at the end. */
   readonly report?: string;
 }
 
@@ -23,9 +23,9 @@ type Style = Parameters<typeof styleText>[0];
 type Paint = (style: Style, text: string) => string;
 type Wrap = (text: string, indent: number) => string;
 
-/** Rows of a proof, and failure messages of each operation, that are shown; the report has more. */
+/** The maximum number of proof rows, and of failure messages per operation. The HTML report shows more. */
 const mostExamples = 3;
-/** Rows of the proof that follows the verdict. */
+/** The maximum number of rows in the proof that follows the verdict. */
 const mostEvidenceRows = 8;
 
 const faultLegend =
@@ -38,7 +38,7 @@ const verdictStyle: Readonly<Record<Verdict, Style>> = { pass: "green", fail: "r
  * first evidence are on the screen when the command ends.
  */
 export function renderSummary(summary: Summary, options: RenderOptions): string {
-  // The caller has decided about colour; what the environment says must not change a golden text.
+  // The caller decides whether to use color, so that the environment cannot change the output of golden tests.
   const paint: Paint = (style, text) => (options.color ? styleText(style, text, { validateStream: false }) : text);
   const wrap = (text: string, indent: number): string => wrapText(clean(text), options.width, indent);
   const [mainReason, ...otherReasons] = orderedReasons(summary);
@@ -112,7 +112,7 @@ function requirementRows(requirements: readonly Requirement[], width: number, pa
   return lines(...rows);
 }
 
-/** Text from outside, without what would steer a terminal. */
+/** Removes escape sequences and control characters from untrusted text. */
 export function clean(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is removed
   return stripVTControlCharacters(text).replace(/[\u0000-\u001f\u007f-\u009f]/g, " ");
@@ -143,7 +143,7 @@ function faults(summary: Summary, paint: Paint, wrap: Wrap): string {
   );
 }
 
-/** One percentile is left out where the table would be wider than the terminal. */
+/** Renders the operations table. The p99.9 column is omitted if the table would be wider than the terminal. */
 function operations(summary: Summary, paint: Paint, width: number): string {
   const whole = operationsTable(summary);
   const text = summaryTable(whole, paint);
@@ -165,7 +165,10 @@ const gap = "  ";
 
 const visibleLength = (text: string): number => stripVTControlCharacters(text).length;
 
-/** Columns two spaces apart; those whose head ends with a colon, which is not shown, hold figures. */
+/**
+ * Renders a table with two spaces between columns. A trailing colon in a header marks a right-aligned numeric column
+ * and is not displayed.
+ */
 export function table(heads: readonly string[], rows: readonly (readonly string[])[], paint: Paint): string {
   const titles = heads.map((head) => clean(head).replace(/:$/, ""));
   const widths = titles.map((_, column) =>
@@ -182,10 +185,10 @@ export function table(heads: readonly string[], rows: readonly (readonly string[
   return [paint("dim", line(titles)), ...rows.map(line)].join("\n");
 }
 
-/** A space, but not one between a number and its unit. */
+/** Matches a space, except between a number and its unit. */
 const breakable = / (?!(?:µs|ms|s|min|%)(?:\W|$))/;
 
-/** Breaks a sentence at spaces; lines after the first are indented. */
+/** Wraps a text at spaces, and indents all lines after the first. */
 export function wrapText(text: string, width: number, indent: number): string {
   const lines: string[] = [];
   let line = text.slice(0, text.length - text.trimStart().length);

@@ -15,7 +15,7 @@ import { renderReport } from "./html/run-page.ts";
 import { renderJunit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
 
-/** Names of a run's reports by format. */
+/** The file names of a run's reports, by format. */
 export const reportFiles = {
   html: "report.html",
   markdown: "report.md",
@@ -25,12 +25,12 @@ export const reportFiles = {
 export type ReportFormat = keyof typeof reportFiles;
 
 /**
- * Writes `report.html`, `report.md`, `junit.xml` and `analysis.html` into a run folder, replacing earlier ones, each in
- * one step. Reports of results that can no longer be read stay as they are.
+ * Writes `report.html`, `report.md`, `junit.xml` and `analysis.html` into a run folder, atomically replacing existing
+ * files. If the raw results are no longer readable, existing reports are kept.
  *
- * @param overlay Runs to draw behind this one.
- * @returns The path of each.
- * @throws InputError when there is no such folder.
+ * @param overlay The baseline to draw in the background of the charts.
+ * @returns The path of each report.
+ * @throws InputError if the folder does not exist.
  */
 export async function writeReports(
   runFolder: string,
@@ -57,9 +57,9 @@ export async function writeReports(
 }
 
 /**
- * Runs put together as something to draw behind another.
+ * Merges runs into an overlay for the charts of another run.
  *
- * @throws InputError when one is not there or its results are damaged.
+ * @throws InputError if a run does not exist or its results are damaged.
  */
 export async function overlayOfRuns(name: string, runFolders: readonly string[]): Promise<NamedOverlay> {
   const runs = await Promise.all(runFolders.map(readRunRecord));
@@ -69,7 +69,8 @@ export async function overlayOfRuns(name: string, runFolders: readonly string[])
 }
 
 /**
- * Writes `index.html` into an experiment's folder: its runs, their verdicts, and how the key figures went.
+ * Writes `index.html` into an experiment's folder. It lists the runs, their verdicts and the trends of their key
+ * figures.
  *
  * @param runFolders The runs, oldest first.
  * @returns The path of the page.

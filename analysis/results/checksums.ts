@@ -2,13 +2,16 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { sha256Of } from "../../schema/files/file-digest.ts";
 
-/** Has the SHA-256 of a run's parquet files, as `sha256sum` writes them. A damaged one may still be read, with other values. */
+/**
+ * The file with the SHA-256 checksums of a run's Parquet files, in `sha256sum` format. A corrupted Parquet file may
+ * otherwise parse with wrong values.
+ */
 export const checksumFile = "tables.sha256";
 
 export const checksumText = (files: readonly { readonly path: string; readonly sha256: string }[]): string =>
   files.flatMap(({ path, sha256 }) => (path.endsWith(".parquet") ? `${sha256}  ${path}\n` : [])).join("");
 
-/** @throws Error when a file is not as it was collected; runs of earlier versions have no checksums */
+/** @throws Error if the file has changed since it was collected. Older runs have no checksums and are not verified. */
 export async function requireUnchanged(folder: string, file: string): Promise<void> {
   const text = await readFile(join(folder, checksumFile), "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return "";

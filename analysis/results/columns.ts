@@ -2,31 +2,34 @@ import { readFile } from "node:fs/promises";
 import { parquetMetadata } from "hyparquet";
 import { readColumn } from "./parquet-pages.ts";
 
-/** A column of a parquet file as its contract has it. */
+/** The expected name, type and nullability of a Parquet column. */
 interface Column {
   readonly name: string;
   readonly type: string;
   readonly nullable: boolean;
 }
 
-/** Whole numbers in as few bytes as they take: a run may have tens of millions of rows. */
+/** An integer column in the narrowest type that fits, because a run may have tens of millions of rows. */
 export type Integers = Int8Array | Int16Array | Int32Array;
 
-/** The columns of a file by name. */
+/** The columns of a Parquet file, by name. */
 interface Table<Of extends Column> {
   readonly rows: number;
-  /** Numbers, with NaN for null; of texts their places in `texts`, with -1 for null. Absent for a column that the file lacks. */
+  /**
+   * The values of each column, with NaN for null. String columns hold indexes into `texts`, with -1 for null. A column
+   * that the file lacks is absent.
+   */
   readonly data: { readonly [One in Of as One["name"]]: One["type"] extends "INT64" ? Float64Array : Integers };
-  /** The distinct texts of each column of texts. */
+  /** The distinct values of each string column. */
   readonly texts: { readonly [One in Of as One["type"] extends "STRING" ? One["name"] : never]: readonly string[] };
 }
 
 /**
- * Reads these columns of a worker's parquet file strictly: every one there, of its type and whole, nulls only where they may
- * be, and all rows of this worker.
+ * Reads and validates the columns of a worker's Parquet file. Each column must be present, complete and of the expected
+ * type, and may contain nulls only if it is nullable. All rows must belong to this worker.
  *
- * @param added Columns that older files lack.
- * @throws Error saying what is wrong with the file; the caller turns it into a reason.
+ * @param added The columns that older files may lack.
+ * @throws Error describing the problem, which the caller reports as a reason why the run is invalid.
  */
 export async function readTable<const Of extends Column>(
   file: string,
@@ -38,7 +41,8 @@ export async function readTable<const Of extends Column>(
   const bytes = length === buffer.byteLength ? buffer : buffer.slice(byteOffset, byteOffset + length);
   const metadata = parquetMetadata(bytes);
   const rows = Number(metadata.num_rows);
-  if (rows > length) throw new Error(`it declares ${rows} rows in ${length} bytes`); // before there is memory for them
+  // Check the row count before allocating memory for it.
+  if (rows > length) throw new Error(`it declares ${rows} rows in ${length} bytes`);
   const present = all.filter((column) => {
     const found = metadata.schema.find(({ name }) => name === column.name);
     if (found === undefined && added.includes(column.name)) return false;

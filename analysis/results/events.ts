@@ -1,51 +1,54 @@
 import { eventColumns } from "../../schema/results/run-files.ts";
 import { type Integers, readTable } from "./columns.ts";
 
-/** Events of one worker by column; row `i` is one operation. Times are µs since 1970 on the conductor's clock. */
+/**
+ * The event log of one worker in columnar form, with one row per operation. Times are in epoch microseconds on the
+ * conductor's clock.
+ */
 export interface EventTable {
   readonly rows: number;
-  /** Index into `operations`. */
+  /** An index into `operations`. */
   readonly operation: Integers;
   readonly operations: readonly string[];
-  /** 1 for the measure phase, 0 for the warm-up, by intended time. */
+  /** 1 if the operation was scheduled in the measure phase, and 0 for the warm-up. */
   readonly measured: Int8Array;
   readonly endpoint: Integers;
   readonly intendedUs: Float64Array;
   readonly sentUs: Float64Array;
   readonly completedUs: Float64Array;
-  /** Index into `outcomes`. */
+  /** An index into `outcomes`. */
   readonly outcome: Integers;
   readonly outcomes: readonly string[];
-  /** Index of "ok" in `outcomes`. */
+  /** The index of "ok" in `outcomes`. */
   readonly ok: number;
   readonly attempts: Integers;
-  /** Reads and writes of keys; null in older results. */
+  /** The key reads and writes. Null in older results. */
   readonly accesses: AccessColumns | null;
 }
 
-/** By row of the event log. */
+/** The key access of each row of the event log. */
 export interface AccessColumns {
-  /** Place in `keys`; -1 where none was told. */
+  /** An index into `keys`, or -1 if the operation reported no key. */
   readonly key: Integers;
   readonly keys: readonly string[];
-  /** Stands for the value read or written; NaN for none. */
+  /** A number that identifies the value that was read or written, or NaN if there is none. */
   readonly value: Float64Array;
-  /** Place in `effects`; -1 for reads. */
+  /** An index into `effects`, or -1 for reads. */
   readonly effect: Integers;
   readonly effects: readonly string[];
 }
 
-/** The effect of a write; undefined for a read. */
+/** Returns the effect of a write, or undefined for a read. */
 export function effectOf({ effects, effect }: AccessColumns, row: number): string | undefined {
   const place = effect[row] ?? -1;
-  return place < 0 ? undefined : effects[place]; // looking for a place of -1 takes ten times as long
+  return place < 0 ? undefined : effects[place]; // Avoid indexing the array with -1, which is ten times slower.
 }
 
 /**
- * Reads `events.parquet` strictly: every column of the contract with its type, no nulls, every row there, and all rows
- * of this worker.
+ * Reads and validates `events.parquet`. Every column must be complete and of the expected type, and all rows must
+ * belong to this worker.
  *
- * @throws Error saying what is wrong with the file; the caller turns it into a reason.
+ * @throws Error describing the problem, which the caller reports as a reason why the run is invalid.
  */
 export async function readEvents(file: string, worker: number): Promise<EventTable> {
   const { rows, data, texts } = await readTable(file, eventColumns, worker, ["key", "value", "effect"]);
@@ -74,7 +77,7 @@ export async function readEvents(file: string, worker: number): Promise<EventTab
   };
 }
 
-/** One operation of an event log, read from its columns when it is asked for; times as in {@link EventTable}. */
+/** A view of one row of an event log, which reads the columns on access. Times are as in {@link EventTable}. */
 export class LoggedOperation {
   readonly #events: EventTable;
   #row: number;
@@ -84,7 +87,7 @@ export class LoggedOperation {
     this.#row = row;
   }
 
-  /** Becomes the operation of another row. */
+  /** Points this view at another row. */
   moveTo(row: number): void {
     this.#row = row;
   }
@@ -97,7 +100,7 @@ export class LoggedOperation {
     return this.#events.measured[this.#row] === 1;
   }
 
-  /** Ordinal of the member that answered last; -1 for none. */
+  /** The ordinal of the member that responded last, or -1 if none did. */
   get endpoint(): number {
     return this.#events.endpoint[this.#row] ?? -1;
   }
@@ -122,7 +125,7 @@ export class LoggedOperation {
     return this.completedUs / 1000;
   }
 
-  /** From the intended time. */
+  /** The latency, measured from the scheduled time. */
   get latencyMs(): number {
     return (this.completedUs - this.intendedUs) / 1000;
   }
@@ -131,7 +134,7 @@ export class LoggedOperation {
     return this.#events.outcomes[this.#events.outcome[this.#row] ?? -1] ?? "";
   }
 
-  /** Answered well. */
+  /** True if the operation succeeded. */
   get ok(): boolean {
     return this.#events.outcome[this.#row] === this.#events.ok;
   }
@@ -142,10 +145,10 @@ export class LoggedOperation {
 }
 
 /**
- * Tells of every operation of these workers, in the order of their logs.
+ * Visits every operation of the given workers, in log order.
  *
- * @param take Gets the same object each time, moved to the next row.
- * @param names Of the operations that are wanted; all by default.
+ * @param visit Receives the same object each time, moved to the next row.
+ * @param names The operations to include. Defaults to all.
  */
 export function eachOperation(
   workers: Iterable<{ readonly events: EventTable }>,

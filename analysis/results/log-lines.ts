@@ -13,27 +13,37 @@ export interface MatchingLines {
   readonly count: number;
   /** The first matching lines, with their visible text. */
   readonly first: readonly LogLine[];
-  /** Why not all lines could be matched. The count is then unknown. */
+  /** The reason why some lines could not be matched. If it is set, the count is unreliable. */
   readonly problem?: string | undefined;
-  /** The counts that the pattern would have in other tools; complete only if `count` is 0. */
+  /**
+   * The counts that the pattern would have in other regular expression dialects. They are complete only if `count` is
+   * 0.
+   */
   readonly otherReadings: readonly (Reading & { readonly count: number })[];
 }
 
-/** Lines that are shown of each objective. */
+/** The maximum number of example lines per objective. */
 const shown = 10;
 const batchLines = 1_000;
-/** Time that a pattern may take for one batch of lines, and for all lines of a run. */
+/** The time limits for matching a pattern against one batch of lines, and against all lines of a run. */
 const defaultLimits = { batchMs: 10_000, totalMs: 60_000 };
 
-/** Lines that the members of a run wrote, in the order in which they came. @throws Error for a file that is missing or damaged */
+/**
+ * Yields the member log lines of a run, in the order in which they were received.
+ *
+ * @throws Error if the file is missing or damaged
+ */
 export async function* readLogLines(folder: string): AsyncGenerator<LogLine> {
   const input = createReadStream(join(folder, logFile), "utf8");
   const opened = new Promise((resolve, reject) => input.once("open", resolve).once("error", reject));
-  await opened; // readline tells nobody of a file that is not there
+  await opened; // Wait for the file to open, because readline does not report a missing file.
   for await (const line of createInterface({ input })) yield logLineSchema.parse(JSON.parse(line));
 }
 
-/** Returns a function that names the writer of a line: its pod, and its container if several containers of that pod wrote lines. */
+/**
+ * Returns a function that names the source of a line: its pod, and its container if several containers of that pod
+ * wrote lines.
+ */
 export function sourceNames(lines: readonly LogLine[]): (line: LogLine) => string {
   const containers = new Map<string, Set<string>>();
   for (const { pod, container } of lines) containers.set(pod, (containers.get(pod) ?? new Set()).add(container));

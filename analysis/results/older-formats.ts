@@ -3,7 +3,7 @@ import { median } from "../metrics/numbers.ts";
 
 const olderSpecSchema = z.looseObject({ pods: z.looseObject({}) });
 
-/** A `spec.json` as today's plans write it. Older ones had the commands that kill and pause members. */
+/** Upgrades a `spec.json` to the current format by removing the obsolete commands for killing and pausing members. */
 export function withoutOlderCommands(document: unknown): unknown {
   const { data } = olderSpecSchema.safeParse(document);
   if (data === undefined) return document;
@@ -35,8 +35,8 @@ const olderSchema = z.looseObject({
 type Older = z.output<typeof olderSchema>;
 
 /**
- * A `worker.json` as today's drivers write it. Older ones had a field for each metric that only one system has; what
- * cannot be read is left as it is, for the schema to say what is wrong.
+ * Upgrades a `worker.json` to the current format. Older files had a separate field for each system-specific metric. A
+ * document that cannot be parsed is returned unchanged, so that the schema reports the problem.
  */
 export function withoutOlderFields(document: unknown): unknown {
   const { data } = olderSchema.safeParse(document);

@@ -2,10 +2,13 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type TracesFile, tracesFileSchema } from "../../schema/results/telemetry-files.ts";
 
-/** A part of the results that no verdict rests on: null where it is not there, or why it cannot be shown. */
+/**
+ * A part of the results that does not affect the verdict. It is null if the file is missing, or a reason if it cannot
+ * be read.
+ */
 export type Optional<T> = T | { readonly reason: string } | null;
 
-/** Reads such a part; a damaged one is a remark and nothing more. */
+/** Reads an optional part of the results. A damaged file yields `reason` instead of an error. */
 export async function readOptional<T>(read: () => Promise<T>, reason: string): Promise<Optional<T>> {
   try {
     return await read();
@@ -14,7 +17,7 @@ export async function readOptional<T>(read: () => Promise<T>, reason: string): P
   }
 }
 
-/** The sampled operations of a run. */
+/** Reads the sampled traces of a run. */
 export async function readTraces(runFolder: string): Promise<Optional<TracesFile>> {
   const found = await readOptional(
     async () => tracesFileSchema.parse(JSON.parse(await readFile(join(runFolder, "traces.json"), "utf8"))),

@@ -7,8 +7,8 @@ import { getSchemaPath } from "hyparquet/src/schema.js";
 type Decoder = Parameters<typeof readDataPageV2>[2];
 
 /**
- * Reads a column of a parquet file into `values`; texts become their places in a list. hyparquet decodes the pages. Its
- * `parquetRead` would also put them together as nested lists, which takes twice the time.
+ * Reads a column of a Parquet file into `values`. Strings are stored as indexes into the returned `texts`. This calls
+ * hyparquet's page decoders directly, because `parquetRead` also assembles nested lists, which takes twice as long.
  */
 export function readColumn(file: ArrayBuffer, metadata: FileMetaData, name: string, values: Float64Array | Int32Array) {
   const places = new Map<string, number>();
@@ -39,10 +39,10 @@ export function readColumn(file: ArrayBuffer, metadata: FileMetaData, name: stri
 }
 
 interface Page {
-  /** The values that are not null, or the dictionary that `indices` refer to. */
+  /** The non-null values, or the dictionary that `indices` refers to. */
   readonly numbers: Float64Array;
   readonly indices: DecodedArray | undefined;
-  /** 0 for each row that is null; undefined where none can be. */
+  /** The definition levels, with 0 for each null row. Undefined if the column is not nullable. */
   readonly present: readonly number[] | undefined;
 }
 
@@ -76,7 +76,7 @@ function decoded(bytes: Uint8Array, header: PageHeader, decoder: Decoder) {
   if (type === "DATA_PAGE" && first !== undefined) {
     return readDataPage(decompressPage(bytes, header.uncompressed_page_size, decoder.codec, undefined), first, decoder);
   }
-  // Without these lengths hyparquet would read for ever.
+  // Without these lengths, hyparquet would loop forever.
   const lengths = [second?.repetition_levels_byte_length, second?.definition_levels_byte_length];
   if (type !== "DATA_PAGE_V2" || !lengths.every(Number.isInteger)) throw new Error("the header of a page is damaged");
   return readDataPageV2(bytes, header, decoder);
@@ -84,12 +84,15 @@ function decoded(bytes: Uint8Array, header: PageHeader, decoder: Decoder) {
 
 const textDecoder = new TextDecoder();
 
-/** Whole numbers as they are, and texts as their places, to which new ones are added. */
+/**
+ * Converts decoded values to numbers. Strings become their index in `stringIndexes`, to which new strings are added.
+ */
 function numbersOf(data: DecodedArray, places: Map<string, number>): Float64Array {
   if (data instanceof Int32Array) return new Float64Array(data);
   const numbers = new Float64Array(data.length);
   if (data instanceof BigInt64Array) {
-    const halves = new Int32Array(data.buffer, data.byteOffset, 2 * data.length); // `Number` takes ten times as long
+    // Combine the 32-bit halves, because converting a BigInt with `Number` is ten times slower.
+    const halves = new Int32Array(data.buffer, data.byteOffset, 2 * data.length);
     for (let index = 0; index < data.length; index += 1) {
       numbers[index] = (halves[2 * index + 1] ?? 0) * 2 ** 32 + ((halves[2 * index] ?? 0) >>> 0);
     }

@@ -28,7 +28,7 @@ import { type EventTable, readEvents } from "./events.ts";
 import { type MatchingLines, matchingLines } from "./log-lines.ts";
 import { withoutOlderCommands, withoutOlderFields } from "./older-formats.ts";
 
-/** The results of one worker, checked. */
+/** The validated results of one worker. */
 export interface WorkerData {
   readonly index: number;
   readonly result: WorkerResult;
@@ -37,32 +37,32 @@ export interface WorkerData {
   readonly observations: Readonly<Record<string, unknown>>;
 }
 
-/** A run folder as far as it could be read; a part is absent exactly when `damage` says why. */
+/** The readable contents of a run folder. If a required part is absent, `damage` has the reason. */
 export interface RunData {
   readonly folder: string;
   readonly spec: RunSpec | null;
   readonly experiment: Experiment | null;
-  /** The experiment as written. */
+  /** The source text of the experiment file. */
   readonly experimentSource: string | null;
   readonly conductor: ConductorResult | null;
   readonly environment: Environment | null;
-  /** Series of Prometheus; null where nobody asked it, or it did not answer. */
+  /** The Prometheus series. Null if Prometheus was not queried or did not respond. */
   readonly observed: MetricsFile | null;
-  /** Lines of members that objectives count; none where no line was kept. */
+  /** The member log lines that match the log objectives. Empty if no logs were collected. */
   readonly logged: readonly MatchingLines[];
   /** The first log lines in which a shell or a supervisor reports a crash. */
   readonly crashReports: readonly LogLine[];
-  /** Workers whose files are whole, by index. */
+  /** The workers whose files are intact, ordered by index. */
   readonly workers: readonly WorkerData[];
-  /** Reasons against believing the folder; empty when every file is there and whole. */
+  /** The reasons why the results cannot be trusted. Empty if every file is present and intact. */
   readonly damage: readonly Reason[];
-  /** Missing parts that harm no number. */
+  /** Warnings about missing parts that do not affect any metric. */
   readonly warnings: readonly Reason[];
 }
 
 const { collect, separate } = reasons.results;
 
-/** A part of a run folder that cannot be believed, or is not there. */
+/** The error for a part of a run folder that is missing or cannot be trusted. */
 class Damage extends Error {
   readonly reason: Reason;
   constructor(check: string, text: string, fix: string = collect) {
@@ -78,10 +78,10 @@ function codeOf(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
 }
 
-/** The first line of an error, without the full stop that the sentence around it adds. */
+/** Returns the first line of an error message without its final period, for use inside another sentence. */
 const firstLine = (error: unknown): string => (messageOf(error).split("\n")[0] ?? "").replace(/\.$/, "");
 
-/** Reads a file of the folder; whatever goes wrong is damage. */
+/** Reads a file of a run folder, and reports any failure as damage. */
 async function readPart<T>(folder: string, file: string, read: (path: string) => Promise<T>): Promise<T> {
   try {
     await requireUnchanged(folder, file);
@@ -126,18 +126,18 @@ const readSpec = (folder: string): Promise<RunSpec> =>
 const readConductor = (folder: string): Promise<ConductorResult> =>
   readDocument(folder, "conductor.json", conductorResultSchema, conductorResultVersion);
 
-/** Start of a run's measure phase, ms since 1970; the operations of the run are left unread. */
+/** Returns the start of a run's measure phase in epoch milliseconds, without reading its event logs. */
 export async function measureStartMs(folder: string): Promise<number> {
   const [{ phases }, { startAtMs }] = await Promise.all([readSpec(folder), readConductor(folder)]);
   return (startAtMs ?? 0) + phases.warmupMs;
 }
 
 /**
- * Reads a run folder (layout in schema/results/run-files.ts) strictly. Damaged, missing or foreign files become reasons, never
- * exceptions and never partial data: a worker is in `workers` only when its document, every histogram in it and its
- * event log are whole.
+ * Reads and validates a run folder (see schema/results/run-files.ts for the layout). Files that are damaged, missing or
+ * from another run are reported as reasons, never as exceptions or partial data. A worker is in `workers` only if its
+ * result file, all of its histograms and its event log are intact.
  *
- * @throws InputError when `folder` is no folder at all.
+ * @throws InputError if `folder` is not a directory.
  */
 export async function readRun(folder: string): Promise<RunData> {
   const isFolder = await stat(folder).then(
@@ -149,7 +149,7 @@ export async function readRun(folder: string): Promise<RunData> {
   }
   const damage: Reason[] = [];
   const warnings: Reason[] = [];
-  /** @param listFor The list that a reason goes to, by whether the part is missing */
+  /** @param listFor Returns the list to add the reason to, depending on whether the part is missing or damaged */
   const take = async <T>(part: Promise<T>, listFor = (_isMissing: boolean) => damage): Promise<T | null> => {
     try {
       return await part;
@@ -168,7 +168,7 @@ export async function readRun(folder: string): Promise<RunData> {
   );
   const observed = await take(
     readDocument(folder, "metrics.json", metricsFileSchema, metricsVersion),
-    (isMissing) => (isMissing ? [] : warnings), // nobody may have asked for it
+    (isMissing) => (isMissing ? [] : warnings), // The file is optional, because the run may not use Prometheus.
   );
 
   const patterns = experiment?.objectives.flatMap(({ log }) => log ?? []) ?? [];
@@ -206,7 +206,10 @@ async function readExperiment(source: string): Promise<Experiment> {
   }
 }
 
-/** Indices to read: those expected, a folder beyond them being a mismatch; where nothing says, those that are there. */
+/**
+ * Returns the worker indexes to read, and reports unexpected folders as a mismatch. If `expected` is unknown, returns
+ * the indexes that exist.
+ */
 async function workerIndices(folder: string, expected: number | undefined, damage: Reason[]): Promise<number[]> {
   const names = await readdir(join(folder, "workers")).catch((error: unknown) => {
     if (codeOf(error) === "ENOENT" || codeOf(error) === "ENOTDIR") {
@@ -254,7 +257,10 @@ async function readWorker(
   return { index, result, events, observations };
 }
 
-/** Names the first histogram of an operation that cannot be decoded, and why; undefined when all can. */
+/**
+ * Returns the name and error of the first histogram of an operation that cannot be decoded, or undefined if all are
+ * valid.
+ */
 function brokenHistogram(operation: OperationResult): string | undefined {
   const { latency, successLatency, serviceTime, times, intervals } = operation;
   const seconds = intervals.map((interval, index) => [`intervals.${index}.latency`, interval.latency]);

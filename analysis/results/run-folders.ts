@@ -2,10 +2,10 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { refusal } from "../../schema/errors.ts";
 
-/** Folder among those of an experiment's runs that holds its studies. */
+/** The name of the folder for an experiment's studies, which is a sibling of its run folders. */
 export const studiesFolder = "studies";
 
-/** Folders of the runs of an experiment, oldest first. */
+/** Returns the run folders of an experiment, oldest first. */
 export async function runFolders(results: string, experiment: string): Promise<string[]> {
   const folder = join(results, experiment);
   const names = await foldersIn(folder);
@@ -14,22 +14,23 @@ export async function runFolders(results: string, experiment: string): Promise<s
     .map((name) => join(folder, name));
 }
 
-/** Suffix of the folder of a run that is under way, or whose command died. */
+/** The suffix of the folder of a run that is in progress, or whose command was interrupted. */
 export const uncollectedSuffix = ".incomplete";
 
-/** Ids of the runs of an experiment that are not collected. */
+/** Returns the IDs of the runs of an experiment whose results have not been collected. */
 export async function uncollectedRuns(results: string, experiment: string): Promise<string[]> {
   const names = await foldersIn(join(results, experiment));
   return names
     .filter((name) => name.endsWith(uncollectedSuffix))
     .map((name) => name.slice(0, -uncollectedSuffix.length))
-    .filter((run) => !names.includes(run)); // a command may end before it has removed the note
+    // The command may have exited after collecting a run but before removing its `.incomplete` folder.
+    .filter((run) => !names.includes(run));
 }
 
-/** Names of the experiments that have results. */
+/** Returns the names of the experiments that have results. */
 export const experimentNames = (results: string): Promise<string[]> => foldersIn(results);
 
-/** Names of the folders in one, in order; none where it is not there. */
+/** Returns the sorted names of the subfolders of a folder. Empty if the folder does not exist. */
 export async function foldersIn(path: string): Promise<string[]> {
   const entries = await readdir(path, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return [];
@@ -42,10 +43,10 @@ export async function foldersIn(path: string): Promise<string[]> {
 }
 
 /**
- * The folder of a run.
+ * Returns the folder of a run.
  *
  * @param argument `<experiment>/<run-id>`, or `<experiment>` for its newest run
- * @throws InputError when there is none
+ * @throws InputError if there is no such run
  */
 export async function findRun(results: string, argument: string): Promise<string> {
   const [experiment = "", run] = argument.replace(/\/$/, "").split("/").slice(-2);

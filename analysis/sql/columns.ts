@@ -18,7 +18,7 @@ const run: SqlColumn = { name: "run", type: "VARCHAR", description: "run id" };
 const worker: SqlColumn = { name: "worker", type: "INTEGER", description: "index of the worker" };
 const column = (name: string, type: SqlColumn["type"], description: string): SqlColumn => ({ name, type, description });
 
-/** Columns of a parquet file as DuckDB sees them. */
+/** Converts the column types of a Parquet file to DuckDB types. */
 const fromParquet = (columns: readonly DescribedColumn[]) =>
   columns.map(({ name, type, description }) => column(name, duckTypes[type] ?? "VARCHAR", description));
 
@@ -39,7 +39,7 @@ const definitions: readonly { readonly tables?: Readonly<Record<string, ResultTa
   ...Object.values(systems),
 ];
 
-/** The tables of checkers and of single systems, with the columns of their files. */
+/** The tables that checkers and individual systems define, with the columns of their files. */
 export const systemTables: Readonly<Record<string, ResultTable>> = Object.assign(
   {},
   ...definitions.map(({ tables }) => tables),
@@ -50,7 +50,7 @@ const ofSystem = ([name, { description, columns }]: [string, ResultTable]): [str
   { description: `${description} (\`workers/<i>/${name}.parquet\`)`, columns: [run, ...fromParquet(columns)] },
 ];
 
-/** Every table of `orrery sql`. Times ending in `_us` are µs since 1970 on the conductor's clock. */
+/** All tables of `orrery sql`. Times that end in `_us` are in epoch microseconds on the conductor's clock. */
 export const sqlTables: Readonly<Record<string, SqlTable>> = {
   runs: {
     description: "One row per run.",

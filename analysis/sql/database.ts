@@ -13,14 +13,14 @@ import { sqlTables, systemTables } from "./columns.ts";
 
 type Cell = string | number | boolean | null;
 
-/** Result of a query. */
+/** The result of a query. */
 export interface SqlResult {
   readonly columns: readonly string[];
-  /** Integers beyond 2^53 are strings. */
+  /** The rows of the result. Integers beyond 2^53 are returned as strings. */
   readonly rows: readonly (readonly unknown[])[];
 }
 
-/** Run folders as tables of an in-memory DuckDB; a query can read them and change nothing. */
+/** An in-memory DuckDB database that exposes run folders as read-only tables. */
 export class ResultsDatabase {
   readonly #instance: DuckDBInstance;
   readonly #connection: DuckDBConnection;
@@ -31,10 +31,10 @@ export class ResultsDatabase {
   }
 
   /**
-   * Opens run folders together; the tables of {@link sqlTables} tell them apart by `run`.
+   * Opens several run folders in one database. The `run` column of the {@link sqlTables} distinguishes them.
    *
-   * @param studies `runs.parquet` of studies, for the table `study`
-   * @throws InputError when a folder is missing or damaged: nothing is counted from what is left.
+   * @param studies The `runs.parquet` files of studies, for the `study` table
+   * @throws InputError if a folder is missing or damaged, so that queries never use partial data.
    */
   static async open(folders: readonly string[], studies: readonly string[] = []): Promise<ResultsDatabase> {
     const runs = await Promise.all(folders.map(async (folder) => wholeRun(await readRun(folder))));
@@ -55,7 +55,7 @@ export class ResultsDatabase {
   /**
    * Runs one SELECT (or FROM, WITH, DESCRIBE, SUMMARIZE, SHOW TABLES).
    *
-   * @throws InputError when it is not one such statement, or DuckDB refuses it
+   * @throws InputError if `sql` is not exactly one such statement, or DuckDB rejects it
    */
   async query(sql: string): Promise<SqlResult> {
     if (sql.trim() === "") {
@@ -108,7 +108,7 @@ export class ResultsDatabase {
     await this.#connection.run("SET lock_configuration = true");
   }
 
-  /** A table with these rows, each in the order of its columns. */
+  /** Creates a table and inserts the rows. The values of each row must be in column order. */
   async #insert(table: string, rows: readonly (readonly Cell[])[]): Promise<void> {
     const columns = sqlTables[table]?.columns.map(({ name, type }) => `${name} ${type}`).join(", ");
     await this.#connection.run(`CREATE TABLE ${table} (${columns})`);
@@ -118,7 +118,7 @@ export class ResultsDatabase {
     }
   }
 
-  /** A view over the files of that name of all workers; the files. */
+  /** Creates a view over the `<table>.parquet` files of all workers, and returns their paths. */
   async #parquet(
     table: string,
     runs: readonly WholeData[],
@@ -135,7 +135,7 @@ export class ResultsDatabase {
     const parts = present.map(
       ({ run, file }) => `SELECT ${literal(run)} AS run, * FROM read_parquet(${literal(file)})`,
     );
-    // By name: files of older runs lack columns that were added since.
+    // Columns are matched by name, because the files of older runs lack newer columns.
     const rows = [`SELECT ${empty?.join(", ")} WHERE false`, ...parts].join(" UNION ALL BY NAME ");
     const derived = table === "events" ? eventsDerived : "";
     await this.#connection.run(`CREATE VIEW ${table} AS SELECT ${names.join(", ")}${derived} FROM (${rows})`);
@@ -145,7 +145,7 @@ export class ResultsDatabase {
 
 const eventsDerived = ", completed_us - intended_us AS latency_us, completed_us - sent_us AS service_us";
 
-/** A run that was read whole. */
+/** A run whose files are all intact. */
 type WholeData = RunData & {
   readonly spec: NonNullable<RunData["spec"]>;
   readonly conductor: NonNullable<RunData["conductor"]>;
@@ -251,7 +251,7 @@ const seriesRows = ({ spec, observed }: WholeData): Cell[][] =>
       JSON.stringify(labels),
       labels.pod ?? null,
       usOf(atMs),
-      typeof value === "number" ? value : value.replace("Inf", "Infinity"), // as DuckDB reads it
+      typeof value === "number" ? value : value.replace("Inf", "Infinity"), // DuckDB spells infinity in full.
     ]),
   );
 
@@ -290,7 +290,7 @@ function literal(value: Cell): string {
   return typeof value === "string" ? `'${value.replaceAll("'", "''")}'` : value === null ? "NULL" : String(value);
 }
 
-/** A value as JSON can hold it. */
+/** Converts a DuckDB value into a value that JSON can represent. */
 function plain(value: DuckDBValue | unknown): unknown {
   if (typeof value === "bigint") {
     return Number.isSafeInteger(Number(value)) ? Number(value) : value.toString();

@@ -13,14 +13,14 @@ const columnTable = (columns: readonly DescribedColumn[], typeHead = "type"): st
     columns.map(({ name, type, description }) => [name, parquetTypes[type] ?? type, description]),
   );
 
-/** The first cell of each row is a name in code. */
+/** Renders a Markdown table whose first column is formatted as code. */
 const namedTable = (heads: readonly string[], rows: readonly (readonly string[])[]): string =>
   table(
     heads,
     rows.map(([name = "", ...rest]) => [`\`${name}\``, ...rest].map((cell) => cell.replaceAll("|", "\\|"))),
   );
 
-/** Parts of docs/results.md that are made from code, by name. */
+/** The generators for the generated parts of docs/results.md, by marker name. */
 const parts: Readonly<Record<string, () => string>> = {
   metrics: () => namedTable(["metric", "description"], Object.entries(metricTexts)),
   tables: () =>
@@ -47,7 +47,7 @@ const parts: Readonly<Record<string, () => string>> = {
     ].join("\n\n"),
 };
 
-/** docs/results.md with its tables made anew; all other text is written there. */
+/** Regenerates the tables in the text of docs/results.md. All other text is kept. */
 export const withTables = (page: string): string =>
   Object.entries(parts).reduce(
     (text, [name, make]) =>

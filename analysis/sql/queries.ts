@@ -1,7 +1,8 @@
 /**
- * The numbers of Keramik's analysis notebook (success percentage, durations by percentile, rates by request and result,
- * rate over time) and of its list of comparisons (time from accept on one node to readable on another), of the measure
- * phase. A request there (path and method) is an operation here. Percentiles are by nearest rank over the raw events.
+ * Queries that reproduce, for the measure phase, the statistics of Keramik's analysis notebook (success percentage,
+ * durations by percentile, rates by request and result, rate over time) and its replication time (from acceptance on
+ * one node until the write is readable on another). A Keramik request (path and method) corresponds to an operation.
+ * Percentiles are computed by nearest rank from the raw events.
  */
 export const namedQueries = {
   "keramik-summary": {

@@ -13,10 +13,10 @@ import {
 import { type Group, groupsOf, type Limit } from "./outcome.ts";
 
 /**
- * Compares two studies: each run with those of the other study at the same settings, all metrics over all settings together.
- * Of searches, the ranges are compared.
+ * Compares two studies. Runs are compared only with runs that have the same settings, and each metric is tested once
+ * across all settings. For limit searches, the resulting ranges are compared instead.
  *
- * @throws InputError when they have no settings in common, or their runs differ in something else
+ * @throws InputError if the studies have no settings in common, or their runs differ in other conditions
  */
 export function compareStudies(
   baseline: StudyRecord,
@@ -53,7 +53,9 @@ const sideOf = ({ study, id }: StudyRecord, groups: readonly Group[]): Side => (
   runs: groups.flatMap(recordsOf),
 });
 
-/** Without the conditions that the study varies: those were compared setting by setting. */
+/**
+ * Removes the conditions that the study varies, because these were already checked for each combination of settings.
+ */
 function withSharedConditions({ name, runs }: Side): Side {
   const [first] = runs;
   const shared = Object.entries(first?.conditions ?? {}).filter(([path, value]) =>
@@ -82,7 +84,10 @@ function compareLimits(
   };
 }
 
-/** Two ranges that hold the limit, each with its number of runs: they differ where they do not meet. */
+/**
+ * Compares the confidence ranges of two limits, each with its number of runs. The limits differ only if the ranges do
+ * not overlap.
+ */
 function compareRanges(
   [before, runsBefore]: readonly [Limit, number],
   [now, runsNow]: readonly [Limit, number],

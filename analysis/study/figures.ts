@@ -16,7 +16,10 @@ import { formatMetric, plural } from "../report/format.ts";
 import { type Html, html, nothing } from "../report/html/markup.ts";
 import { groupsOf, shownSettings, valueText } from "./outcome.ts";
 
-/** A metric against each field that varies: a chart for every combination of the others, all with the same axes. */
+/**
+ * Plots a metric against each varied field, with one chart for every combination of the other fields. The charts share
+ * their axis ranges.
+ */
 export function metricFigures(record: StudyRecord, measure: Measure): Html {
   const runs = record.runs.filter(
     (run) => run.verdict !== "invalid" && typeof run.record.values[measure.metric] === "number",
@@ -30,7 +33,7 @@ export function metricFigures(record: StudyRecord, measure: Measure): Html {
 ${charts.map((some, index) => html`<p class="note">against ${fields[index] ?? ""}</p><div class="panels">${some.map(panel)}</div>`)}`;
 }
 
-/** A chart for each combination of the other fields. */
+/** Returns one chart for each combination of the other fields. */
 function chartsAgainst(field: string, record: StudyRecord, runs: readonly StudyRun[], measure: Measure): Chart[] {
   const others = Object.fromEntries(Object.entries(record.vary).filter(([path]) => path !== field));
   const x = xAxis(field, record);
@@ -75,7 +78,7 @@ const sameSettings = (one: Settings, other: Settings): boolean => settingsText(o
 
 const idOf = (text: string): string => text.replaceAll(/[^a-z0-9]+/gi, "-");
 
-/** Bounds of the objectives on a metric, as far as they are near enough to be drawn. */
+/** Returns the bounds of the objectives on a metric that are close enough to the data to be drawn. */
 function boundsOf(runs: readonly StudyRun[], { metric }: Measure): number[] {
   const results = runs.flatMap(({ objectives }): ObjectiveResult[] =>
     objectives.filter((one) => one.metric === metric),
@@ -86,7 +89,7 @@ function boundsOf(runs: readonly StudyRun[], { metric }: Measure): number[] {
   );
 }
 
-/** One scale for all charts of a metric: they are there to be compared. */
+/** Returns a y axis that all charts of a metric share, so that they are comparable. */
 function yAxis(runs: readonly StudyRun[], measure: Measure): Axis {
   const values = runs.flatMap(({ record }) => record.values[measure.metric] ?? []);
   const most = Math.max(...values, ...boundsOf(runs, measure));
@@ -103,13 +106,13 @@ function niceAbove(value: number): number {
   return unit * ([1, 2, 4, 5, 8, 10].find((factor) => factor * unit >= value) ?? 10);
 }
 
-/** Values more than this apart, as a factor, are placed by their logarithms. */
+/** The ratio of the highest to the lowest value at which the x axis becomes logarithmic. */
 const logFrom = 8;
 
 const doublings = (low: number, high: number): number[] =>
   Array.from({ length: Math.floor(Math.log2(high / low)) + 1 }, (_, index) => low * 2 ** index);
 
-/** The axis of a field: by size where its values are numbers, else one beside the other. */
+/** Returns the x axis for a field. Numeric values are placed to scale, and other values are evenly spaced. */
 function xAxis(
   field: string,
   { vary, find, runs }: StudyRecord,

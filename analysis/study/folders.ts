@@ -6,25 +6,25 @@ import { experimentNames, foldersIn, studiesFolder } from "../results/run-folder
 import { writeAtomically } from "../write-atomically.ts";
 
 const recordFile = "study.json";
-/** Table of a study's runs, beside the record. */
+/** The file with the table of a study's runs, in the same folder as study.json. */
 export const studyTableFile = "runs.parquet";
 
-/** `results/<experiment>/studies/<study>/<id>`. */
+/** Returns the folder of a study: `results/<experiment>/studies/<study>/<id>`. */
 export const studyFolder = (
   results: string,
   { experiment, study, id }: Pick<StudyRecord, "experiment" | "study" | "id">,
 ): string => join(results, experiment, studiesFolder, study, id);
 
-/** The way from there to the folders of the experiment's runs. */
+/** The relative path from a study folder to the experiment's run folders. */
 export const pathToRuns = "../../../";
 
-/** Writes `study.json` in one step: whatever ends the command, the study goes on from there. */
+/** Writes `study.json` atomically, so that an interrupted study can always be resumed. */
 export async function writeStudy(folder: string, record: StudyRecord): Promise<void> {
   await mkdir(folder, { recursive: true });
   await writeAtomically(join(folder, recordFile), `${JSON.stringify(studyRecordSchema.parse(record), null, 1)}\n`);
 }
 
-/** @throws InputError when it is damaged, or of another version */
+/** @throws InputError if the file is damaged or has another format version */
 export async function readStudy(folder: string): Promise<StudyRecord> {
   const file = join(folder, recordFile);
   try {
@@ -38,9 +38,10 @@ export async function readStudy(folder: string): Promise<StudyRecord> {
 }
 
 /**
- * The newest folder of a study.
+ * Returns the folder of a study, by default the newest one.
  *
- * @param name `kv-members`, `kv-members/20260115-120000` for an earlier one, with `kv/` before it where two experiments have one
+ * @param name A study such as `kv-members`, or `kv-members/20260115-120000` for an earlier execution. Add a prefix such
+ * as `kv/` if two experiments have a study with that name.
  */
 export async function findStudy(results: string, name: string): Promise<string | undefined> {
   const parts = name.replace(/\/$/, "").split("/");

@@ -5,7 +5,7 @@ import { formatMetric } from "../report/format.ts";
 import { brokeText, confidenceText, groupsOf, valueText } from "./outcome.ts";
 import { valuesOf } from "./shown-metrics.ts";
 
-/** A table with a row for each combination, for the page and for Markdown. */
+/** Returns a table with one row per combination, for the HTML and Markdown reports. */
 export function groupTable<Runs>(
   record: StudyRecord,
   key: readonly Measure[],
@@ -32,7 +32,7 @@ export function groupTable<Runs>(
   };
 }
 
-/** `12 ms (10 ms to 14 ms)`. */
+/** Formats the median and range of a metric, such as `12 ms (10 ms to 14 ms)`. */
 export function spreadText(runs: readonly StudyRun[], measure: Measure): string {
   const values = valuesOf(runs, measure);
   if (values.length === 0) return "none";

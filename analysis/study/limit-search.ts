@@ -1,45 +1,53 @@
 import type { SearchRange } from "../../schema/study/quantities.ts";
 import type { StudyRun } from "../../schema/study/record.ts";
 
-/** Runs at one value: did all go well? */
+/** The outcome of testing one value of the searched field. */
 export interface Trial {
   readonly value: number;
-  /** False where an objective was missed, or where no run was valid in several attempts. */
+  /** False if an objective was missed, or if several runs at this value were invalid. */
   readonly passed: boolean;
 }
 
 /**
- * The result of a search. `found`: the limit is in the range. `all`: the highest value is no limit yet. `none`: the lowest
- * is too much. `searching`: more runs are needed; `open`: so many are not allowed.
+ * The state of a limit search. `found`: the limit is within the range. `all`: even the highest value passes. `none`:
+ * even the lowest value fails. `searching`: more runs are needed. `open`: more runs are needed, but the run budget is
+ * used up.
  */
 export interface SearchResult {
   readonly state: "found" | "all" | "none" | "searching" | "open";
-  /** Range of the limit in the unit of the ends; it holds the limit with {@link confidence}. */
+  /**
+   * The lower end of the range that contains the limit with the probability {@link confidence}, in the unit of the
+   * searched field.
+   */
   readonly low: number;
   readonly high: number;
-  /** Value to run next; absent when the search is over. */
+  /** The value to run next. Absent if the search is finished. */
   readonly next?: number;
 }
 
-/** Share of searches whose range holds the true limit. */
+/** The probability that the reported range contains the true limit. */
 export const confidence = 0.9;
 
-/** Invalid runs at one value that count as a limit: usually the drivers can offer no more. */
+/**
+ * The number of invalid runs at one value that count as a failure, because usually the drivers cannot offer more load.
+ */
 const invalidForLimit = 2;
 
 /**
- * The limit is the value at which half of all runs meet their objectives. How steeply that share falls is unknown, so several
- * spreads are weighed: standard deviations of the limit from run to run, as shares of it. Large ones count more, since a range
- * that is too narrow is worse than a few runs too many.
+ * The candidate run-to-run standard deviations of the limit, as fractions of it. The limit is the value at which half
+ * of all runs meet their objectives, but the steepness of that transition is unknown, so the model averages over these.
+ * Larger ones have more weight, because a range that is too narrow is worse than a few extra runs.
  */
 const spreads = [0.01, 0.03, 0.09, 0.25];
-/** Chances that a run fails far below the limit, and passes far above it. */
+/** The probabilities that a run fails far below the limit, and passes far above it. */
 const accident = { fail: 0.03, pass: 0.01 };
-/** Steps of the grid of possible limits, in logarithms, and how far it reaches beyond the ends of the search. */
+/**
+ * The grid of candidate limits on a logarithmic scale: its step, and its margin beyond the ends of the search range.
+ */
 const step = 0.02;
 const beyond = Math.log(2);
 
-/** Runs of a search as trials, in order; single invalid runs say nothing. */
+/** Converts the runs of a search into trials, in order. A single invalid run is ignored. */
 export function trialsOf(runs: readonly StudyRun[], { most }: Pick<SearchRange, "most">): Trial[] {
   const invalid = new Map<string, number>();
   return runs.flatMap(({ settings, verdict }): Trial[] => {
@@ -53,9 +61,9 @@ export function trialsOf(runs: readonly StudyRun[], { most }: Pick<SearchRange, 
 }
 
 /**
- * Finds the highest value with which all objectives are met: by doubling until a run fails, then by halving the range that
- * Bayes' rule leaves, then by runs at both of its ends. The range is that of the limit's posterior distribution, with an
- * even prior over the logarithm of the values; so it does not matter that each run was chosen by those before it.
+ * Advances the search for the highest value that meets all objectives. It doubles the value until a run fails, then
+ * bisects the posterior distribution of the limit, and finally tests both ends of the range. The prior is uniform on a
+ * logarithmic scale. Because the range is a Bayesian credible interval, choosing each run adaptively does not bias it.
  */
 export function search(trials: readonly Trial[], range: SearchRange): SearchResult {
   const round = (value: number): number => Number.parseFloat(range.text(value));
@@ -86,7 +94,7 @@ export function search(trials: readonly Trial[], range: SearchRange): SearchResu
   return over("found");
 }
 
-/** A possible limit and its probability. */
+/** A candidate limit and its probability. */
 interface Limit {
   readonly value: number;
   readonly share: number;
@@ -106,7 +114,8 @@ function posterior(trials: readonly Trial[], { from, to }: SearchRange): Limit[]
 
 const likelihood = (trials: readonly Trial[], limit: number, spread: number): number =>
   trials.reduce((product, { value, passed }) => {
-    const below = 1 / (1 + Math.exp((1.7 * (Math.log(value) - limit)) / spread)); // close to a normal distribution
+    // With the factor 1.7, the logistic function approximates the normal CDF.
+    const below = 1 / (1 + Math.exp((1.7 * (Math.log(value) - limit)) / spread));
     const pass = accident.pass + (1 - accident.pass - accident.fail) * below;
     return product * (passed ? pass : 1 - pass);
   }, 1);

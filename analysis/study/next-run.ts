@@ -3,7 +3,7 @@ import type { SearchRange } from "../../schema/study/quantities.ts";
 import { isAt, type Settings, type StudyRun } from "../../schema/study/record.ts";
 import { search, trialsOf } from "./limit-search.ts";
 
-/** The runs that a study is made of; see `LoadedStudy`. */
+/** The planned runs of a study. See `LoadedStudy`. */
 export interface Plan<Point extends Planned> {
   readonly points: readonly Point[];
   readonly repeat: number;
@@ -13,8 +13,8 @@ export interface Plan<Point extends Planned> {
 }
 
 /**
- * The settings to run next; undefined when the study is complete. They follow from the runs so far alone, so that a study goes
- * on wherever its command ended.
+ * Returns the settings to run next, or undefined if the study is complete. They depend only on the runs so far, so an
+ * interrupted study can be resumed.
  */
 export function nextSettings<Point extends Planned>(
   { points, repeat, seed, find }: Plan<Point>,
@@ -24,7 +24,8 @@ export function nextSettings<Point extends Planned>(
     const point = nextPoint(points, runs, { repeat, seed });
     return point && { point, settings: point.settings };
   }
-  // One search after the other: each begins where the last has left the network, and a limit is not a matter of an hour.
+  // Searches run one after another, so that each reuses the deployed network. A limit is assumed not to change over the
+  // hours of a study.
   for (const point of points) {
     const { next } = search(trialsOf(runs.filter(isAt(point.settings)), find), find);
     if (next !== undefined) return { point, settings: { ...point.settings, [find.most]: find.text(next) } };
@@ -32,19 +33,19 @@ export function nextSettings<Point extends Planned>(
   return undefined;
 }
 
-/** Valid runs that a search takes as a rule; simulated ones took 12 to 20. */
+/** The typical number of valid runs in a limit search. Simulated searches needed 12 to 20. */
 const usualSearch = 15;
-/** Time that a run and a change of the network take beside the load, until this study has shown it. */
+/** The assumed overhead of a run and of a deployment, until this study has measured them. */
 const usualMs = { beside: 15_000, deployment: 40_000 };
 
-/** Runs that are still to be made, networks to deploy for them, and how long all of it takes. */
+/** An estimate of the remaining runs, the deployments that they need, and their total duration. */
 export interface Outlook {
   readonly runs: number;
   readonly deployments: number;
   readonly ms: number;
 }
 
-/** @param loadMs How long the load of a run lasts */
+/** @param loadMs Returns the duration of a run's load */
 export function outlook<Point extends Planned>(
   plan: Plan<Point>,
   runs: readonly StudyRun[],
@@ -68,7 +69,7 @@ export function outlook<Point extends Planned>(
   return { runs: count, deployments, ms: loads + count * beside + deployments * deployment };
 }
 
-/** Mean time that the runs so far took beside their load, and more where the network changed. */
+/** Returns the mean overhead of the runs so far in addition to their load, and the extra time for a deployment. */
 function besideLoad<Point extends Planned>(
   { points }: Plan<Point>,
   runs: readonly StudyRun[],
@@ -88,19 +89,19 @@ function besideLoad<Point extends Planned>(
   return { beside, deployment: changed.length === 0 ? usualMs.deployment : Math.max(0, mean(changed) - beside) };
 }
 
-/** A combination of values that is to be run, and what has to be deployed for it. */
+/** A combination of settings to run, and the deployment that it needs. */
 export interface Planned {
   readonly settings: Settings;
-  /** The same for all that one deployed network serves. */
+  /** A key that is the same for all combinations that can share one deployed network. */
   readonly deployment: string;
 }
 
-/** Invalid runs of one combination after which it is given up. */
+/** The number of invalid runs after which a combination is abandoned. */
 export const mostInvalid = 3;
 
 const isValid = ({ verdict }: Pick<StudyRun, "verdict">): boolean => verdict !== "invalid";
 
-/** Valid runs that are still to be made of a combination; none once it is given up. */
+/** Returns the number of valid runs that a combination still needs, or 0 if it was abandoned. */
 export function runsLeft(settings: Settings, runs: readonly StudyRun[], repeat: number): number {
   const own = runs.filter(isAt(settings));
   const valid = own.filter(isValid).length;
@@ -108,11 +109,12 @@ export function runsLeft(settings: Settings, runs: readonly StudyRun[], repeat: 
 }
 
 /**
- * The combination to run next, or undefined when all are done. Every combination has its first run before any has its
- * second. Within such a round the order is drawn from the seed, network by network: a slow hour must not look like an effect
- * of what varies, and a network is deployed once a round.
+ * Returns the combination to run next, or undefined if all are done. Combinations run in rounds, so each has its first
+ * run before any has its second. Within a round, the order is shuffled by the seed, so that a slow period of the
+ * machine does not look like an effect of a setting. It is also grouped by network, so that each network is deployed
+ * once per round.
  *
- * @param runs The runs so far; nothing else is remembered, so an interrupted study goes on as if nothing had happened
+ * @param runs The runs so far. There is no other state, so an interrupted study resumes in the same order.
  */
 export function nextPoint<Point extends Planned>(
   points: readonly Point[],
@@ -129,7 +131,8 @@ export function nextPoint<Point extends Planned>(
     [
       point.deployment === deployed ? 0 : 1,
       drawn(`${seed} ${round} ${point.deployment}`),
-      String(runs.filter(isAt(point.settings)).length).padStart(6, "0"), // what was invalid is repeated after the others
+      // Combinations with invalid runs are retried after the others.
+      String(runs.filter(isAt(point.settings)).length).padStart(6, "0"),
       drawn(`${seed} ${round} ${JSON.stringify(point.settings)}`),
     ].join();
   return points
@@ -138,18 +141,18 @@ export function nextPoint<Point extends Planned>(
     .sort((a, b) => (a.key < b.key ? -1 : 1))[0]?.point;
 }
 
-/** A place in an order that looks random, and is always the same. */
+/** Returns a deterministic pseudorandom sort key. */
 const drawn = (text: string): string => createHash("sha256").update(text).digest("hex");
 
-/** With fewer runs of a combination nobody sees how much they vary. */
+/** The minimum number of runs per combination that shows the run-to-run variation. */
 const leastRepeat = 2;
 
 /**
- * The most telling part of a study that fits into a time: with fewer repetitions at first, then without the values in the
- * middle, since the ends of each range show an effect best.
+ * Reduces a study to fit a time budget. Repetitions are reduced first. Then values in the middle of each range are
+ * dropped, because the ends show an effect best.
  *
- * @param vary Values of each field, in their order
- * @param loadMs How long the load of a run lasts
+ * @param vary The values of each field, in order
+ * @param loadMs Returns the duration of a run's load
  */
 export function withinBudget<Point extends Planned>(
   plan: Plan<Point>,
@@ -175,7 +178,7 @@ interface Budget<Point> {
   readonly budgetMs: number;
 }
 
-/** Steps from each value to the nearer end of its list, added up. */
+/** Returns the sum of the distances from each value to the nearer end of its list. */
 const distanceFromEnds = ({ settings }: Planned, vary: Budget<Planned>["vary"]): number =>
   Object.entries(vary).reduce((sum, [path, values]) => {
     const place = values.indexOf(settings[path] ?? "");

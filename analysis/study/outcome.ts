@@ -14,21 +14,23 @@ import { searchLead, searchText } from "../fault-search/text.ts";
 import { formatRatio, plural } from "../report/format.ts";
 import { confidence, type SearchResult, search, trialsOf } from "./limit-search.ts";
 
-/** `inconclusive`: a search ended without an answer, or runs are missing. */
+/**
+ * The verdict of a study. `inconclusive` means that a limit search ended without a result, or that runs are missing.
+ */
 export type StudyOutcome = "pass" | "fail" | "invalid" | "inconclusive";
 
 /** The runs of one combination of `vary`. */
 export interface Group {
   readonly settings: Settings;
   readonly runs: readonly StudyRun[];
-  /** Absent where nothing is searched. */
+  /** The result of the limit search. Absent if the study has none. */
   readonly limit?: Limit;
 }
 
-/** The answer of a search, and the reasons why it is no higher. */
+/** The result of a limit search, and the reasons why the limit is not higher. */
 export interface Limit extends SearchResult {
   readonly text: string;
-  /** Objectives missed in the lowest failed run above it, or checks that made runs there invalid. */
+  /** The objectives that the lowest failed run above the limit missed, or the checks that invalidated that run. */
   readonly broke: readonly string[];
   readonly invalid: boolean;
 }
@@ -67,13 +69,13 @@ function limitText({ state, low, high }: SearchResult, { from, to, text }: Searc
   }
 }
 
-/** Reasons why a limit is no higher, in words. */
+/** Describes why a limit is not higher. */
 export function brokeText({ state, broke, invalid }: Limit): string {
   if (broke.length === 0) return state === "all" ? "nothing" : "unknown";
   return invalid ? `runs were invalid (${broke.join(", ")})` : `${broke.join(", ")} missed`;
 }
 
-/** The verdict on a study: of its runs, or of its searches. */
+/** Returns the verdict of a study, based on its runs or its searches. */
 export function studyOutcome(record: StudyRecord): StudyOutcome {
   if (record.found !== undefined) return searchOutcome(record);
   const groups = groupsOf(record);
@@ -87,13 +89,13 @@ export function studyOutcome(record: StudyRecord): StudyOutcome {
   return record.runs.some(({ verdict }) => verdict === "fail") ? "fail" : "pass";
 }
 
-/** A fault search passes only if it has no finding and the network survived a fault. */
+/** Returns the verdict of a fault search. It passes only if there is no finding and the network survived a fault. */
 function searchOutcome({ found = [], runs }: StudyRecord): StudyOutcome {
   if (found.length > 0) return "fail";
   return runs.some(({ seen }) => survived(seen)) ? "pass" : "invalid";
 }
 
-/** The result of a study in a sentence. */
+/** Summarizes the result of a study in one sentence. */
 export function leadOf(record: StudyRecord): string {
   if (record.found !== undefined) return searchLead(record);
   const groups = groupsOf(record);
@@ -108,7 +110,7 @@ export function leadOf(record: StudyRecord): string {
   return `The highest ${record.find?.most} that meets all objectives: ${only.limit.text}. Above it, ${brokeText(only.limit)}. ${runs}.`;
 }
 
-/** Returns a sentence for each number and weight of twins: which violations the valid runs had. */
+/** Returns one sentence for each count and weight of twins, which lists the violations in the valid runs. */
 function twinSentences({ runs }: StudyRecord): string[] {
   const valid = runs
     .flatMap(({ verdict, twins, violations = [] }) => (twins && verdict !== "invalid" ? { ...twins, violations } : []))
@@ -128,10 +130,10 @@ function twinSentences({ runs }: StudyRecord): string[] {
   });
 }
 
-/** The note under every range. */
+/** The note that is displayed below every limit range. */
 export const confidenceText = `A range contains the true limit in ${formatRatio(confidence)} of searches; at the limit, half of all runs meet their objectives.`;
 
-/** A study for a terminal: a line for each combination. */
+/** Renders a study for a terminal, with one line per combination. */
 export function studyText(record: StudyRecord): string {
   if (record.found !== undefined) return searchText(record);
   const lines = groupsOf(record).map(({ settings, runs, limit }) => {
@@ -142,12 +144,15 @@ export function studyText(record: StudyRecord): string {
   return [leadOf(record), "", ...lines, ...(record.find === undefined ? [] : ["", confidenceText])].join("\n");
 }
 
-/** `2 pass, 1 fail`. */
+/** Counts verdicts, such as `2 pass, 1 fail`. */
 export const countText = (verdicts: readonly Verdict[]): string =>
   [...new Set(verdicts)].map((one) => `${verdicts.filter((other) => other === one).length} ${one}`).join(", ") ||
   "no run yet";
 
-/** A value of `vary` as people read it: without the signs of JSON, except that `[0]` must not read as the number 0. */
+/**
+ * Formats a value of `vary` for display, without JSON punctuation. Arrays of numbers keep their brackets, so that `[0]`
+ * differs from 0.
+ */
 export const valueText = (text: string): string =>
   /^\[\d[\d,]*\]$/.test(text)
     ? text.replaceAll(",", ", ")
@@ -155,6 +160,6 @@ export const valueText = (text: string): string =>
       ? text.replaceAll(/["{}[\]]/g, "").replaceAll(/[:,]/g, "$& ") || "none"
       : text;
 
-/** Settings of a run as people read them. */
+/** Formats the settings of a run for display. */
 export const shownSettings = (settings: Settings): string =>
   settingsText(Object.fromEntries(Object.entries(settings).map(([path, value]) => [path, valueText(value)])));

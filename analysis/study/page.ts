@@ -20,9 +20,10 @@ const outcomeClass: Readonly<Record<StudyOutcome, string>> = {
 };
 
 /**
- * A study on one page: what it found, each metric against each field that varies, and links to all runs.
+ * Renders the HTML page of a study: its results, charts of each metric against each varied field, and links to all
+ * runs.
  *
- * @param summaries Of runs that a search for faults shows
+ * @param summaries The summaries of the runs that the findings of a fault search refer to
  */
 export function renderStudy(record: StudyRecord, summaries: ReadonlyMap<string, Summary> = new Map()): string {
   const lead = record.runs.length === 0 ? "There is no run yet." : leadOf(record);
@@ -56,7 +57,7 @@ ${others.length === 0 ? nothing : html`<details><summary>${plural(others.length,
   ];
 }
 
-/** The sign of a run's verdict, as a link to its report. */
+/** Renders the symbol of a run's verdict as a link to its report. */
 function runLink({ run, verdict, settings }: StudyRun): Html {
   const { sign, word } = headline[verdict];
   const name = `${word}, run ${run}: ${shownSettings(settings)}`;

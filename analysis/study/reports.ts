@@ -15,7 +15,7 @@ import { countText, leadOf, studyOutcome } from "./outcome.ts";
 import { renderStudy } from "./page.ts";
 import { changingMeasures } from "./shown-metrics.ts";
 
-/** Writes `study.html`, `study.md`, `runs.csv` and `runs.parquet` into a study's folder, replacing earlier ones. */
+/** Writes `study.html`, `study.md`, `runs.csv` and `runs.parquet` into a study's folder, replacing existing files. */
 export async function writeStudyReports(folder: string, record: StudyRecord): Promise<void> {
   const columns = columnsOf(record);
   await writeAtomically(join(folder, "study.html"), renderStudy(record, await summariesOf(folder, record)));
@@ -32,7 +32,7 @@ export async function writeStudyReports(folder: string, record: StudyRecord): Pr
   });
 }
 
-/** Of the runs that a search for faults shows on its page; some may have been deleted. */
+/** Reads the summaries of the runs that the findings of a fault search refer to. Deleted runs are skipped. */
 async function summariesOf(folder: string, { found = [] }: StudyRecord): Promise<ReadonlyMap<string, Summary>> {
   const summaries = new Map<string, Summary>();
   for (const { run } of found) {
@@ -44,7 +44,7 @@ async function summariesOf(folder: string, { found = [] }: StudyRecord): Promise
 
 const signs = { pass: "✅", fail: "❌", invalid: "⚠️", inconclusive: "⚠️" } as const;
 
-/** A study as GitHub-flavoured Markdown, for a pull request: a row for each combination. */
+/** Renders a study as GitHub-flavored Markdown for a pull request, with one row per combination. */
 export function renderStudyMarkdown(record: StudyRecord): string {
   const title = `## ${signs[studyOutcome(record)]} ${inline(record.study)}`;
   if (record.found !== undefined) return `${[title, inline(leadOf(record)), searchTable(record)].join("\n\n")}\n`;
@@ -63,7 +63,7 @@ export function renderStudyMarkdown(record: StudyRecord): string {
   return `${sections.join("\n\n")}\n`;
 }
 
-/** The findings of a search for faults; without any, the faults that it tried. */
+/** Renders a table of the findings of a fault search. If there are none, lists the faults that were tried. */
 const searchTable = (record: StudyRecord): string =>
   record.found?.length
     ? table(
@@ -81,7 +81,10 @@ interface Column {
   readonly values: readonly (string | number | null)[];
 }
 
-/** Columns for each field that varies, in ms, per second, or bytes where all values are such quantities, and for each metric. */
+/**
+ * Returns one column for each varied field and each metric. A field whose values are all durations, rates or sizes is
+ * converted to milliseconds, events per second or bytes.
+ */
 function columnsOf({ study, id, vary, find, runs }: StudyRecord): Column[] {
   const fields = [...Object.keys(vary), ...(find === undefined ? [] : [find.most])];
   const metrics = [...new Set(runs.flatMap(({ record }) => Object.keys(record.values)))];

@@ -1,13 +1,16 @@
 import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { type Measure, measuresOf } from "../compare/metrics.ts";
 
-/** Metrics in tables, and in the first figures. */
+/** The maximum number of metrics in the tables and the main charts. */
 const mostKeyMetrics = 6;
 
-/** Metrics of single members, and percentiles beside p50 and p99: the tables of the study have them. */
+/** Matches per-member metrics, and percentiles other than p50 and p99. They appear only in the study's data files. */
 const isDetail = /\.(\d+|p90|p95|p999|max)(\.|$)/;
 
-/** Metrics that differ between runs: those that are judged and the usual ones, and all others. */
+/**
+ * Returns the metrics that differ between runs. `key` has those with objectives and the standard latencies and rates,
+ * and `others` has the rest.
+ */
 export function changingMeasures({ runs }: StudyRecord): {
   readonly key: readonly Measure[];
   readonly others: readonly Measure[];
@@ -23,6 +26,6 @@ export function changingMeasures({ runs }: StudyRecord): {
   return { key, others: changing.filter((measure) => !key.includes(measure)) };
 }
 
-/** Values in valid runs, where they could be measured. */
+/** Returns the measurable values of a metric in the valid runs. */
 export const valuesOf = (runs: readonly StudyRun[], { metric }: Measure): number[] =>
   runs.filter(({ verdict }) => verdict !== "invalid").flatMap(({ record }) => record.values[metric] ?? []);

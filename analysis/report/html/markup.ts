@@ -1,7 +1,7 @@
-/** Keeps a number and its unit on one line. */
+/** Inserts a non-breaking space between each number and its unit. */
 const unbroken = (text: string): string => text.replaceAll(/(\d) (?=ms\b|s\b|min\b|%|[kM]bit)/g, "$1\u00a0");
 
-/** Markup that is already safe to put into a page. */
+/** Markup that is already escaped and safe to insert into a page. */
 export class Html {
   readonly text: string;
   constructor(text: string) {
@@ -9,7 +9,7 @@ export class Html {
   }
 }
 
-/** A result: it is as it should be, it is not, it is doubtful, or it decides nothing. */
+/** A status badge. `good` is success, `bad` is failure, `doubt` is a warning and `open` is neutral. */
 export interface Result {
   readonly state: "good" | "bad" | "doubt" | "open";
   readonly text: string;
@@ -17,7 +17,7 @@ export interface Result {
 
 type Content = Html | Result | string | number | readonly Content[];
 
-/** Signs that distinguish results without color. */
+/** Symbols that distinguish the states without color. */
 export const signs: Readonly<Record<Result["state"], string>> = { good: "✓", bad: "✕", doubt: "!", open: "–" };
 
 const entities: Readonly<Record<string, string>> = {
@@ -28,7 +28,10 @@ const entities: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** Text as it may stand between tags or in a quoted attribute of HTML and XML; what neither allows at all is replaced. */
+/**
+ * Escapes text for element content or quoted attributes in HTML and XML. Characters that are not allowed there become
+ * U+FFFD.
+ */
 export const escapeHtml = (text: string): string =>
   text
     .toWellFormed()
@@ -45,21 +48,21 @@ function render(content: Content): string {
   return Array.isArray(content) ? content.map(render).join("") : escapeHtml(String(content));
 }
 
-/** A template whose every value is escaped, except markup made by this function. */
+/** A template tag that escapes every interpolated value, except `Html` instances. */
 export function html(parts: TemplateStringsArray, ...values: readonly Content[]): Html {
   return new Html(
     parts.map((part, index) => part + (index < values.length ? render(values[index] ?? "") : "")).join(""),
   );
 }
 
-/** Nothing. */
+/** Empty markup. */
 export const nothing = new Html("");
 
 /**
- * A table with a caption, column heads and a row head in the first column. On a phone, each row is a paragraph in which values
- * stand behind their heads, so that none is out of sight.
+ * Renders a table with a caption, column headers, and row headers in the first column. On a phone, each row becomes a
+ * paragraph of labeled values, so that no column is hidden.
  *
- * @param heads Those that end with a colon are of figures; it is not shown.
+ * @param heads The column headers. A trailing colon marks a numeric column and is not displayed.
  */
 export function table(caption: string, heads: readonly string[], rows: readonly (readonly Content[])[]): Html {
   const titles = heads.map((head) => head.replace(/:$/, ""));
@@ -79,18 +82,18 @@ ${rows.map((row) => html`<tr>${row.map(cell)}</tr>\n`)}</tbody>
 `;
 }
 
-/** A cell of a matrix: its text, and how dark it is, from 0 to 1. */
+/** A cell of a matrix, with its text and its shading from 0 to 1. */
 export interface MatrixCell {
   readonly text: string;
   readonly share?: number;
-  /** It is marked as wrong. */
+  /** Highlights the cell as out of tolerance. */
   readonly isOff?: boolean;
 }
 
-/** Shades that both dark and light writing can be read on; the fourth of the scale is left out. */
+/** The shades on which either dark or light text is readable. The fourth shade of the scale is skipped. */
 const shades = [1, 2, 3, 5, 6] as const;
 
-/** A table of names by each other; the higher a value, the darker its cell. */
+/** Renders a square table with the same names on both axes. Higher values have darker cells. */
 export function matrix(
   caption: string,
   corner: string,

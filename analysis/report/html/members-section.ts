@@ -24,9 +24,9 @@ import { outliers } from "../outliers.ts";
 import { placementTable } from "../placement-table.ts";
 import { folded, type Html, html, matrix, nothing, table } from "./markup.ts";
 
-/** A member's part in a run. */
+/** The leadership of a member in a run, and the faults that affected it. */
 interface Part {
-  /** As far as anybody saw, it leads now or led at the end; `led before a fault`, or nothing. */
+  /** The observed leadership: the current or final leader, a former leader, or empty. */
   readonly role: Leading | "led before a fault" | "";
   readonly hits: readonly (MemberHit & {
     readonly kind: string;
@@ -38,7 +38,7 @@ type Leading = "leader" | "leader at the end";
 type Named = Pick<MemberRow, "pod" | "group" | "ordinal">;
 type Member = MemberRow & Part;
 
-/** Members and their part, each member's rate and latency over time, and the totals as a table. */
+/** Renders the topology, heat maps of each member's rate and latency over time, and a table of totals. */
 export function memberFigures(grid: MemberGrid, run: WholeRun, summary: Summary): Html {
   const members = withParts(grid.rows, run.spec.endpoints, summary.faults, "leader at the end");
   const { measureFromMs } = run;
@@ -71,7 +71,7 @@ ${memberTable(members, measureFromMs)}</details>
 `;
 }
 
-/** Adds to members what faults did to them, and who leads. */
+/** Adds to each member its leadership and the faults that affected it. */
 export function withParts<Row extends Named>(
   rows: readonly Row[],
   endpoints: readonly Pick<Endpoint, "pod">[],
@@ -95,7 +95,7 @@ export function withParts<Row extends Named>(
   }));
 }
 
-/** Members on a ring: who led, and who was hit. */
+/** Draws the members on a ring, highlighting the leader and the members that faults affected. */
 export function topology(all: readonly (Named & Part)[], measureFromMs: number): Html {
   const members = all.filter(({ ordinal }) => ordinal >= 0);
   const groups = [...Map.groupBy(members, ({ group }) => group)].map(([group, own]) => `${own.length} × ${group}`);
@@ -132,7 +132,7 @@ export function topology(all: readonly (Named & Part)[], measureFromMs: number):
 
 const optional = (ms: number | null): string => (ms === null ? "none" : formatMs(ms));
 
-/** `leader at the end; kill at 4 s, back 3.2 s later` */
+/** Describes the history of a member, such as `leader at the end; kill at 4 s, back 3.2 s later`. */
 export const partOf = ({ role, hits }: Part, measureFromMs: number): string =>
   [
     ...(role === "" ? [] : [role]),
@@ -166,7 +166,7 @@ const causes: Readonly<Record<PodChange["by"], string>> = {
   others: "an outside change, so the run is invalid",
 };
 
-/** Changes of the network's pods, and the version of each; runs of older versions do not tell. */
+/** Renders tables of the pod changes and pod versions. Older results do not record them. */
 export function podTables({ members }: Summary, placed: readonly PlacedRecord[], measureFromMs: number): Html {
   if (members === undefined) return nothing;
   const { changes } = members;
@@ -197,7 +197,7 @@ ${versions}</details>
 `;
 }
 
-/** A table for each metric that a run has between parts of its network: the parts by each other. */
+/** Renders a matrix for each metric that is measured between pairs of network parts. */
 export function scopeFigures({ system, metrics }: Summary): Html {
   const definitions: Readonly<Record<string, Pick<AnySystem, "metrics"> | undefined>> = systems;
   const tables = Object.entries(definitions[system]?.metrics ?? {}).flatMap(

@@ -3,14 +3,14 @@ import { join, parse } from "node:path";
 import type { Section } from "./document.ts";
 import { html } from "./markup.ts";
 
-/** A picture that was put into a run's folder. */
+/** An image file in a run folder. */
 export interface Picture {
-  /** Its file's name without the ending. */
+  /** The file name without its extension. */
   readonly name: string;
   readonly base64: string;
 }
 
-/** The PNG files of a run's folder, by name: screenshots of a web app, of a dashboard. */
+/** Reads the PNG files of a run folder, such as screenshots of a web app or dashboard, sorted by name. */
 export async function readPictures(runFolder: string): Promise<Picture[]> {
   const files = (await readdir(runFolder)).filter((file) => file.endsWith(".png")).sort();
   return await Promise.all(

@@ -25,7 +25,7 @@ import { memberFigures, podTables, scopeFigures } from "./members-section.ts";
 import { type Picture, pictureSection } from "./pictures.ts";
 import { ownSection } from "./system-metrics-section.ts";
 
-/** Contents of a report beside the analysis itself. */
+/** Optional report content in addition to the analysis. */
 export interface Extras {
   readonly overlay?: NamedOverlay | null;
   readonly traces?: Optional<TracesFile>;
@@ -33,8 +33,8 @@ export interface Extras {
 }
 
 /**
- * The report of a run as one HTML document: no script, no request, readable on a phone, in the dark and on paper. The
- * same analysis gives the same bytes.
+ * Renders the report of a run as a self-contained HTML document without scripts or network requests. It supports
+ * phones, dark mode and print. The output is deterministic.
  */
 export function renderReport(
   { data, whole, summary }: Pick<Analysis, "data" | "whole" | "summary">,
@@ -100,7 +100,7 @@ ${advice === "" ? nothing : html`<p class="advice">${withCode(advice)}</p>`}
 </header>`;
 }
 
-/** Marks the commands that a text has in backticks as code. */
+/** Renders the parts of a text that are in backticks as code. */
 const withCode = (text: string): Html =>
   html`${text.split("`").map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`))}`;
 
@@ -196,7 +196,7 @@ ${history}
   return { id: "faults", title: "Faults", content };
 }
 
-/** A successor is expected only if the fault took the leader down. */
+/** Returns the leader election event of a fault. A new leader is expected only if the fault took the leader down. */
 function leaderEvents({
   kind,
   members,
@@ -209,7 +209,7 @@ function leaderEvents({
   return isLeaderDown ? [[null, "another leader"]] : [];
 }
 
-/** The network while each fault lasted. */
+/** Renders a table of the operations during each fault. */
 function meanwhile({ faults: all }: Summary): Html {
   const rows = all.flatMap(({ kind, meanwhile: found, failover }, position) => {
     if (found == null) return [];
@@ -231,7 +231,7 @@ function meanwhile({ faults: all }: Summary): Html {
   });
 }
 
-/** Returns the section that a checker draws, or else a plain one. */
+/** Returns the checker's custom section, or a default one. */
 function checkerSection(result: CheckerResult, summary: Summary, whole: WholeRun | null): Section | null {
   const { name, title } = result;
   const { judgement } = whole?.checked.find(({ checker }) => checker.name === name) ?? {};
@@ -240,7 +240,7 @@ function checkerSection(result: CheckerResult, summary: Summary, whole: WholeRun
   return content && { id: name, title, content };
 }
 
-/** Returns a section made of a checker's text, violations and tables, or null if it has none. */
+/** Returns a section with a checker's text, violations and tables, or null if it has none. */
 function plainSection({ name, title, text, violations, tables }: CheckerResult, summary: Summary): Section | null {
   const texts = text === undefined ? violations.map((one) => one.text) : [text];
   const isUnproved = summary.properties?.some(({ checker, state }) => checker === name && state !== "held");

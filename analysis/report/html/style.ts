@@ -1,4 +1,7 @@
-/** Each colour by day and by night; print takes the day. Told apart by lightness too, for those who see few colours. */
+/**
+ * The light and dark value of each color. Print uses the light one. The colors also differ in lightness, for
+ * color-blind readers.
+ */
 const palette: Readonly<Record<string, readonly [light: string, dark: string]>> = {
   paper: ["#ffffff", "#131518"],
   ink: ["#1a1d21", "#e7e9ec"],
@@ -35,7 +38,7 @@ const colors = (value: (light: string, dark: string) => string): string =>
     .map(([name, [light, dark]]) => `--${name}: ${value(light, dark)};`)
     .join(" ");
 
-/** The one style sheet of the pages. No rule names a resource: they ask nothing of the network. */
+/** The style sheet of all pages. It references no external resources, so the pages make no network requests. */
 export const style = `
 :root { color-scheme: light dark; ${colors((light) => light)} }
 @supports (color: light-dark(red, red)) {

@@ -8,13 +8,13 @@ import { formatMetric, plural } from "../format.ts";
 import type { Section } from "./document.ts";
 import { type Html, html, table } from "./markup.ts";
 
-/** Lines of a chart that can be told from each other. */
+/** The maximum number of lines that remain distinguishable in one chart. */
 const mostLines = 12;
 
 /**
- * Charts of the members' own metrics, and the lines of theirs that objectives count.
+ * Returns the section with charts of the application metrics, and the log lines that objectives count.
  *
- * @param toMs End of the charts over time, ms after the measure phase began
+ * @param toMs The end of the time axis, in milliseconds since the start of the measure phase
  */
 export function ownSection(run: WholeRun, summary: Summary, toMs: number): Section | null {
   const { observe, objectives } = run.experiment;
