@@ -22,7 +22,7 @@ export interface EventTable {
   /** The index of "ok" in `outcomes`. */
   readonly ok: number;
   readonly attempts: Integers;
-  /** The key reads and writes. Null in older results. */
+  /** The keys and values that the operations read or wrote. Null in older results. */
   readonly accesses: AccessColumns | null;
 }
 
