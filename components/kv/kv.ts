@@ -31,7 +31,7 @@ const dataPath = "/data";
 /**
  * A replicated key-value store: one consensus group that runs OmniPaxos.
  *
- * It creates eight objects, regardless of size: a StatefulSet with a volume per member, its headless Service, the peer
+ * It creates seven objects, regardless of size: a StatefulSet with a volume per member, its headless Service, the peer
  * list, a ConfigMap for the current membership, the group's identity Secret, a PodDisruptionBudget that keeps a
  * majority available, and a NetworkPolicy.
  * Cost per member: the CPU, memory and storage in the experiment's `network` section.
