@@ -14,7 +14,7 @@ import { type AnySystem, type SystemName, systems, withDescribed } from "./syste
 import { durationSchema } from "./units.ts";
 import { arrivalSchema } from "./workload/arrival.ts";
 
-/** Version of the experiment file this program reads. */
+/** The version of the experiment file format that this program reads. */
 export const experimentSchemaVersion = "orrery/v1";
 
 const phasesSchema = z
@@ -43,11 +43,11 @@ function operationsSchema({ operations, followUps }: Pick<AnySystem, "operations
     .meta({ description: "Operations to send, with their relative weights.", examples: [example] });
 }
 
-/** The parts of a system's definition that an experiment's schema is made of. */
+/** The parts of a system definition that are needed to build its experiment schema. */
 type Definition = MeasuredSystem &
   Pick<AnySystem, "roles" | "faults" | "validators"> & { readonly network: z.ZodType; readonly parameters: z.ZodType };
 
-/** The experiment schema of one system: the frame all share, with the system's own sections in it. */
+/** Builds the experiment schema of one system from the shared fields and the system-specific sections. */
 function experimentSchemaOf<D extends Definition>(definition: D, recorded = false) {
   const network: D["network"] = definition.network;
   const parameters: D["parameters"] = definition.parameters;
@@ -183,13 +183,13 @@ export function schemaFor(system: SystemName, network: unknown, recorded: boolea
   return experimentSchemaOf(withDescribed(definition, network), recorded) as unknown as Schemas[SystemName];
 }
 
-/** An experiment of a package's system, by the type of its definition. */
+/** The experiment type for a system from an external package, derived from the type of its definition. */
 export type ExperimentWith<D extends Definition> = z.output<ReturnType<typeof experimentSchemaOf<D>>>;
 
 type Schemas = { readonly [Name in SystemName]: ReturnType<typeof experimentSchemaOf<(typeof systems)[Name]>> };
 /** An experiment as a user writes it. */
 export type WrittenExperiment = z.input<Schemas[keyof Schemas]>;
-/** An experiment with every default filled in and every quantity a number. */
+/** A parsed experiment, with all defaults filled in and all quantities converted to numbers. */
 export type Experiment = z.output<Schemas[keyof Schemas]>;
-/** The same of one system. */
+/** A parsed experiment of one specific system. */
 export type ExperimentOf<Name extends SystemName> = z.output<Schemas[Name]>;

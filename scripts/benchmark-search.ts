@@ -15,7 +15,7 @@ import { type Happened, SimulatedFaults, type Weakness } from "../test/support/r
 registerBuiltInCheckers();
 
 const limitMs = 60 * 60_000;
-/** The share of triggers that cause damage. */
+/** The probability that triggering a simulated bug causes a violation. */
 const hitRate = 0.8;
 const seeds = Number(process.argv[2] ?? 10);
 const { experiment } = await loadExperiment("examples/kv.yaml");

@@ -5,15 +5,15 @@ import { mostPairedPeers, peerTables } from "./tables.ts";
 const ordinals = Array.from({ length: mostPairedPeers }, (_, ordinal) => String(ordinal));
 
 /**
- * Measures how writes spread between peers that time them with their own clocks. The connector collects the peers' reports, and
- * reports.ts derives the metrics and tables.
+ * Measures how writes propagate between peers, which time them with their own clocks. The connector collects the peers'
+ * reports, and reports.ts derives the metrics and tables.
  */
 export const delivery: BuiltInChecker = {
   name: "delivery",
   title: "Between peers",
   check: null,
   appliesTo: ({ reportsDelivery }) => reportsDelivery === true,
-  // Only objectives say how much delivery is enough, so the checker has no property.
+  // Only objectives define how much delivery is enough, so this checker has no properties.
   properties: {},
   metrics: {
     message_latency: {

@@ -1,6 +1,6 @@
 import { column } from "../../schema/systems/system.ts";
 
-/** The measurements that peers make of each other and of their links. */
+/** The tables of peer-to-peer latency and link traffic, as measured by the peers. */
 export const peerTables = {
   pairs: {
     description: "One row for each pair of peers: how long writes from one took to reach the other.",
@@ -60,5 +60,5 @@ export const peerTables = {
   },
 } as const;
 
-/** Up to this many peers, the latency of each pair is a metric. For more peers, only the table `pairs` has it. */
+/** The maximum number of peers for which each pair has a latency metric. Larger networks have only the `pairs` table. */
 export const mostPairedPeers = 24;

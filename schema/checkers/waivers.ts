@@ -4,7 +4,7 @@ import type { AnySystem } from "../systems/index.ts";
 import { propertiesOf, violatedProperty } from "./definition.ts";
 import { checkersOf } from "./registry.ts";
 
-/** Refuses waivers of properties that the system does not have, or that an objective depends on. */
+/** Returns a problem for each waiver of a property that the system does not have or that an objective depends on. */
 export function waiverProblems({ waive = [], objectives }: Experiment, system: AnySystem): Finding[] {
   const checkers = checkersOf(system);
   const names = checkers.flatMap((checker) => Object.keys(propertiesOf(checker)));

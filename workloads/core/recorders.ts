@@ -7,9 +7,9 @@ import type { Completed } from "./load.ts";
 import type { BuiltInRecorder, BuiltInRecording, DriverWorker, RecordingChecker } from "./recorder.ts";
 
 /**
- * Loads the checkers that can record in a run.
+ * Loads the built-in checkers and the run's custom checkers.
  *
- * @param folder The folder with the code of the project's own checkers. A checker without a file there records nothing.
+ * @param folder The folder with the code of the custom checkers. A checker without a file there records nothing.
  */
 export async function loadCheckers({ checkers = [] }: RunSpec, folder: string): Promise<RecordingChecker[]> {
   const files = checkers.map((name) => join(folder, checkerFile(name))).filter(existsSync);
